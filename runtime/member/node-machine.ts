@@ -64,7 +64,10 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   readonly hasMachine: boolean;
   /** The total time spent executing requests on `localStore`, in milliseconds. Only with `hasMachine`. */
   storeMs = 0;
-  /** The version of the application's state machine that the log has activated. */
+  /**
+   * The version of the application's state machine that the log has activated. Only grows, and never exceeds
+   * `#supported`.
+   */
   version = 1;
   readonly #machine: StateMachine;
   /** The highest version that the application supports. */
@@ -73,15 +76,21 @@ export class NodeMachine implements StateMachine, VersionedMachine {
   readonly #checkSize: CommandSizeCheck | undefined;
   /** Wraps `localStore` in sessions, so that each command is applied exactly once. */
   readonly #store: Required<StateMachine>;
-  /** True once a command or a snapshot for the store has been applied. */
+  /**
+   * True once a command or a snapshot for the store has been applied. Until then, snapshots leave the store
+   * out. Never reset.
+   */
   #isUsed = false;
   /**
    * True if the log was written with sessions, but no SessionMachine was detected. The application may have
    * wrapped one, so only the responses can show that it is really missing.
    */
   #requiresSessions = false;
+  /** Set by `checkStart`, before any entry is applied. */
   #onProblem: ReportProblem = () => undefined;
+  /** Called at most once, when `#isUsed` becomes true. */
   #onFirstUse: (() => void) | undefined;
+  /** The only listener. It runs while the entry is being applied, so an error in it stops the node. */
   #onCommand: (command: Uint8Array, response: Uint8Array) => void = () => undefined;
 
   constructor(
@@ -155,6 +164,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     return misreadingOf(isForStore(command) ? this.#store : this.#machine, withoutMark(command), response);
   }
 
+  /** Routes by the command's prefix. An application's command has one only if it needed escaping. */
   apply(command: Uint8Array): Uint8Array {
     if (!hasPrefix(command)) return this.#machine.apply(command);
     if (!isForStore(command)) return this.#machine.apply(withoutMark(command));
@@ -163,6 +173,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     return this.#timed(() => this.#report(request, this.#store.apply(request)));
   }
 
+  /** Throws OutdatedProgramError: an older program would apply the later commands differently. */
   applyVersion(command: Uint8Array): void {
     const version = decodeVersion(command);
     this.#checkSupported(version);
@@ -220,6 +231,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     return machine.queryInSlices === undefined ? asResponse(machine.query(own)) : machine.queryInSlices(own);
   }
 
+  /** Adds the time to `storeMs`. */
   #timed<Result>(run: () => Result): Result {
     if (!this.hasMachine) return run();
     const startMs = this.#clock.nowMs();
@@ -230,6 +242,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     }
   }
 
+  /** Like `#timed`, for each slice. `report` gets the response once, and never if the work is abandoned. */
   #timedSlices(
     begin: () => Uint8Array | SlicedWork,
     report = (response: Uint8Array) => response,
@@ -243,6 +256,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
     return { next, abandon: () => begun.abandon() };
   }
 
+  /** Runs after each command of the store, once all its slices are done. */
   #report(command: Uint8Array, response: Uint8Array): Uint8Array {
     this.localStore.quota.limitGaps();
     this.#onCommand(command, response);
@@ -268,6 +282,7 @@ export class NodeMachine implements StateMachine, VersionedMachine {
 
   #takeSnapshot(): SnapshotSource {
     const source = (this.#machine as Required<StateMachine>).snapshot();
+    // Both snapshots begin in one call, so that they have the state of the same log index.
     const store = this.#isUsed ? this.#store.snapshot() : null;
     return NodeSnapshotSource.of(source, store, this.version);
   }

@@ -4,6 +4,7 @@
  * never exist. `README.md` has the rules.
  */
 
+import { assert, defined } from '../../base/assert.ts';
 import { isBytes } from '../../base/value-kinds.ts';
 import type { MachineResult } from '../../raft/effects/machine-result.ts';
 import type { CallEvaluator, Evaluation } from '../../raft/requests/waiting-calls.ts';
@@ -13,7 +14,7 @@ import { put } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import { type CallRequest, lostRunsOf } from '../../store/requests.ts';
-import { bytesOfText, keysWith, statePrefix, textOfKey } from '../store-keys.ts';
+import { bytesOfText, keyOfText, keysWith, statePrefix, textOfKey } from '../store-keys.ts';
 import { forStore } from '../store-prefix.ts';
 import { growthOf, type Resize } from '../store-quota.ts';
 import { BATCH_BUDGET_MS, BATCH_NAME, decodeBatch, encodeResults } from './call-batch.ts';
@@ -100,7 +101,7 @@ export class LeaderEvaluator implements CallEvaluator {
     if (!this.#pending.hasRoom || retries >= MAX_UNCOMMITTED_RETRIES) return false;
     // A retried call waits until its record is committed. A first attempt needs no record, so it would
     // overtake retried calls that were made before it.
-    return retries === 0 || lostRunsOf((callIn(command) as ReceivedCall).call) > 0;
+    return retries === 0 || lostRunsOf(defined(callIn(command)).call) > 0;
   }
 
   isAwaited(command: Uint8Array): boolean {
@@ -118,14 +119,14 @@ export class LeaderEvaluator implements CallEvaluator {
     if (term !== this.#term) this.#mayRetry.clear();
     this.#term = term;
     this.#followsTransfer = followsTransfer;
-    return store.read((applied) => this.#evaluate(callIn(command) as ReceivedCall, applied));
+    return store.read((applied) => this.#evaluate(defined(callIn(command)), applied));
   }
 
   #evaluate({ head, call, inSession }: ReceivedCall, applied: StoredState): Evaluation {
     const { store, isNew, version } = this.#dependencies;
     const previous = this.#pending.tipAfter(store.progress);
     const callId = inSession && `${inSession.session}.${inSession.sequence}`;
-    if (inSession !== undefined && (!isNew(inSession) || this.#pending.has(callId as string)))
+    if (inSession !== undefined && (!isNew(inSession) || this.#pending.has(defined(callId))))
       return { commands: [encodeChange(head, DUPLICATE)], end: (result) => nextStep(result, false) };
 
     const state = this.#pending.over(applied);
@@ -182,6 +183,7 @@ export class LeaderEvaluator implements CallEvaluator {
     this.#uncommittedRetries += 1;
     const end = (result: MachineResult | null) => {
       this.#uncommittedRetries -= 1;
+      assert(this.#uncommittedRetries >= 0, 'the count of uncommitted retries is never negative');
       return result === null ? 'respond' : 'repeat';
     };
     return { commands: [plainPut(retryKey(callId), encodePlain(this.#term, 'The record'))], end };
@@ -254,7 +256,7 @@ function nextStep(result: MachineResult | null, wasSlow: boolean): ReturnType<Ev
   return isNoOp(result) ? 'repeat' : 'respond';
 }
 
-const retryKey = (callId: string) => `machines/retries/${callId}` as ByteString;
+const retryKey = (callId: string) => keyOfText(`machines/retries/${callId}`);
 
 /**
  * Splits an effect that is too large for one entry. The leading parts are put into keys of the store. If a

@@ -97,8 +97,11 @@ export class FileStorage implements Storage {
   readonly #files: FileSystem;
   readonly #location: Omit<LogDirectory, 'format'>;
   readonly #snapshots: SnapshotDirectory;
+  /** Set from the end of `open` until `close`. The directory is locked for all of that time. */
   #opened: Opened | null = null;
+  /** The first error other than a full disk. Never reset: every later write throws it. See `#fail`. */
   #failure: StorageFailedError | null = null;
+  /** The asynchronous write in progress. It is null again before its caller learns the outcome. */
   #pendingWrite: Promise<void> | null = null;
 
   constructor(options: FileStorageOptions) {
@@ -206,6 +209,7 @@ export class FileStorage implements Storage {
   }
 
   async close(): Promise<void> {
+    // A write must not outlive its files or the lock. Its caller gets its error.
     await this.#pendingWrite?.catch(() => undefined);
     const opened = this.#opened;
     this.#opened = null;
@@ -213,7 +217,9 @@ export class FileStorage implements Storage {
     if (opened === null) return;
     await opened.writer.close();
     opened.votes.close();
+    // After a failure, the last batch may be only in the page cache, and the next start must write it again.
     if (this.#failure === null) opened.syncs.end(opened.writer.lastSequence);
+    // Last, so that no other process recovers the directory while this one still writes to it.
     opened.lock.release();
   }
 
@@ -233,6 +239,7 @@ export class FileStorage implements Storage {
   #writeLog({ votes, writer }: Opened, { resetsAfter, entries }: BatchContent): Promise<void> | void {
     if (entries.length === 0 && resetsAfter === null) return;
     const lastTerm = entries.at(-1)?.term ?? resetsAfter?.term ?? 0;
+    // The next start would take such an entry for a sign of a lost vote, and refuse the directory.
     if (lastTerm > votes.record.currentTerm) {
       throw new BrokenInvariantError(
         `Cannot save an entry of term ${lastTerm}: the saved term is ${votes.record.currentTerm}.`,
@@ -264,6 +271,7 @@ export class FileStorage implements Storage {
     );
   }
 
+  /** Returns the open files. Throws StorageFailedError after a failure, or if they are not open. */
   #healthy(): Opened {
     const { directory } = this.#location;
     if (this.#failure !== null) {
@@ -352,6 +360,7 @@ export class FileStorage implements Storage {
     return [];
   }
 
+  /** Records the failure, and returns the error to throw. */
   #fail(cause: unknown): RaftError {
     // A full disk leaves the files consistent, so the write can be retried. Any other error is permanent:
     // after a failed fsync the kernel may have dropped the dirty pages, and a retry would falsely succeed.
@@ -434,6 +443,7 @@ function valueOrNull<Value>(read: () => Value): Value | null {
   try {
     return read();
   } catch {
+    // An I/O error of the failing disk. It must not replace the error that is being described.
     return null;
   }
 }

@@ -2,7 +2,8 @@
  * Applies committed entries in time slices, so that the server can handle votes and heartbeats in between.
  */
 
-import type { EntriesApplied, LogEntry, LogIndex } from '../../../generated/vocabulary.ts';
+import type { EntriesApplied, LogEntry } from '../../../generated/vocabulary.ts';
+import { assert, defined } from '../../base/assert.ts';
 import {
   CommandFailedError,
   RaftError,
@@ -12,6 +13,7 @@ import {
 import { SharedBuffer } from '../../base/shared-buffer.ts';
 import { kindOf } from '../../base/value-kinds.ts';
 import type { Clock } from '../clock/clock.ts';
+import { NO_INDEX } from '../empty-log.ts';
 import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
 import { ShortageError } from '../storage/storage-errors.ts';
@@ -55,14 +57,21 @@ export class EntryApplier {
   #appliedOfFirst = 0;
   /** The work for the next entry, if its command is applied in slices. */
   #work: SlicedWork | null = null;
+  /** True from the first slice of `#work` until it ends. The state machine then has partial effects. */
   #workHasBegun = false;
+  /** True during a slice. A command may call back into the node, which must not start another one. */
   #isApplying = false;
   /** Whether the current slice has called the state machine. */
   #hasRunCommand = false;
+  /** True while `#next` is pending. Only that starts the next slice, so other tasks get their turn. */
   #isScheduled = false;
-  /** The results of the last slice. The core responds to the clients when it receives EntriesApplied. */
+  /**
+   * The results of the last slice, one for each entry up to `#lastIndex`. The core responds to the clients
+   * when it receives EntriesApplied, which must therefore precede the next slice.
+   */
   #results: MachineResult[] = [];
-  #lastIndex = 0 as LogIndex;
+  /** The last entry that was applied here, or 0. Only grows, and skips the entries of a snapshot. */
+  #lastIndex = NO_INDEX;
   readonly #next = () => {
     this.#isScheduled = false;
     this.#budget.begin();
@@ -88,6 +97,7 @@ export class EntryApplier {
   forget(): void {
     this.#waiting = [];
     this.#appliedOfFirst = 0;
+    // If the running command has caused this call, its work is abandoned when the slice has ended.
     if (!this.#isApplying) this.#abandonWork();
   }
 
@@ -101,9 +111,12 @@ export class EntryApplier {
     if (this.#isScheduled || this.#isApplying || this.#waiting.length === 0) return;
     if (this.#budget.isSpent()) return this.#schedule();
     const thrown = this.#applySlice();
+    // After a shortage, the command has not reached the state machine, and is read again after a pause.
     const failure = thrown instanceof ShortageError ? null : thrown;
     if (failure !== null) this.forget();
+    // Schedule first: the step for EntriesApplied calls `advance`, which then leaves the results alone.
     if (this.#waiting.length > 0) this.#schedule(thrown !== null);
+    // Even after a failure, so that the clients of the commands before it get their results.
     if (this.#results.length > 0)
       this.#dependencies.onApplied({ type: 'EntriesApplied', index: this.#lastIndex });
     if (failure !== null) this.#dependencies.onFailure(failure);
@@ -111,7 +124,10 @@ export class EntryApplier {
 
   /** The result of the command at this index, which must belong to the last slice. */
   resultAt(index: number): MachineResult {
-    return this.#results[this.#results.length - 1 - (this.#lastIndex - index)] as MachineResult;
+    const firstIndex = this.#lastIndex - this.#results.length + 1;
+    const result = this.#results[index - firstIndex];
+    assert(result !== undefined, 'a result is read only from the last slice');
+    return result;
   }
 
   #schedule(isAfterShortage = false): void {
@@ -122,10 +138,10 @@ export class EntryApplier {
   }
 
   /** Returns the error if the state machine threw, or a command could not be read. */
-  #applySlice(): RaftError | null {
+  #applySlice(): unknown {
     const { clock, watch } = this.#dependencies;
     const beganMs = this.#budget.lastReadMs;
-    let failure: RaftError | null = null;
+    let failure: unknown = null;
     this.#results = [];
     this.#hasRunCommand = false;
     this.#isApplying = true;
@@ -133,7 +149,7 @@ export class EntryApplier {
       while (this.#applyNext() && this.#waiting.length > 0)
         if (shouldReadClock(this.#results.length) && this.#budget.isSpent()) break;
     } catch (cause) {
-      failure = cause as RaftError;
+      failure = cause;
     }
     this.#isApplying = false;
     // A command may have stopped the node.
@@ -155,9 +171,13 @@ export class EntryApplier {
 
   /** Returns false if the command needs another slice. Throws CommandFailedError or OutdatedProgramError. */
   #applyNext(): boolean {
-    const entries = this.#waiting[0] as readonly LogEntry[];
-    const entry = entries[this.#appliedOfFirst] as LogEntry;
+    const entries = defined(this.#waiting[0]);
+    const entry = defined(entries[this.#appliedOfFirst]);
+    const isInOrder =
+      this.#results.length === 0 ? entry.index > this.#lastIndex : entry.index === this.#lastIndex + 1;
+    assert(isInOrder, 'entries are applied in order, and without gaps inside a slice');
     const result = entry.kind === 'command' ? this.#resultOf(entry) : this.#applyNonCommand(entry);
+    // The queue has changed if the command led to `forget`, as by stopping the node.
     if (result === null || this.#waiting[0] !== entries) return false;
     this.#results.push(result);
     this.#lastIndex = entry.index;

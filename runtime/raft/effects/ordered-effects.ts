@@ -70,16 +70,20 @@ export class OrderedEffects implements StepEffects {
   readonly #saves: OrderedSaves;
   readonly #snapshots: SnapshotCoordinator;
   readonly #applier: EntryApplier;
-  /** Messages that wait for the write in progress. */
+  /** Messages that wait for the write in progress, in order. Empty if there is none. */
   #held: HeldSend[] = [];
-  /** The write in progress. */
+  /** The only write in progress. It stays set while the write waits to be repeated after a shortage. */
   #writing: SaveBatch | null = null;
   /** The log is durable up to here. Only an assertion uses it. */
   #durableIndex: number;
+  /** Never reset. A write that ends afterwards releases no message, and reports nothing to the core. */
   #stopped = false;
-  /** Whether the core has been notified that the disk is full. */
+  /** Whether the core has been notified that the disk is full. Meanwhile `#retryWrites` runs periodically. */
   #isFull = false;
-  /** The oldest batch could not be written, because the disk is full. */
+  /**
+   * The oldest batch could not be written, because the disk is full. No entries are written until the next
+   * retry, because they would leave a gap. Implies `#isFull`.
+   */
   #isWaitingForSpace = false;
 
   constructor({ storage, transport, handlers, snapshots, applier, image }: OrderedEffectsDependencies) {
@@ -176,6 +180,7 @@ export class OrderedEffects implements StepEffects {
   flush(): void {
     if (this.#stopped) return;
     this.#transport.flush();
+    // A synchronous write has ended when `#beginWrite` returns, and its EntriesSaved may have queued more.
     while (!this.#writing && !this.#stopped && !this.#isWaitingForSpace && !this.#saves.isEmpty)
       this.#beginWrite(this.#saves.next());
     if (!this.#writing && !this.#stopped && this.#isWaitingForSpace) this.#writeWithoutSpace();
@@ -199,6 +204,8 @@ export class OrderedEffects implements StepEffects {
   }
 
   #beginWrite(ordered: OrderedBatch): void {
+    const isOnlyWrite = this.#writing === null || this.#writing === ordered.batch;
+    assert(isOnlyWrite, 'only one write to the log is in flight');
     const { saved } = ordered;
     this.#held = ordered.held.slice();
     this.#writing = ordered.batch;
@@ -215,6 +222,7 @@ export class OrderedEffects implements StepEffects {
     );
   }
 
+  /** Returns undefined if the batch is already durable, and 'failed' after an error that it has handled. */
   #write(ordered: OrderedBatch): Promise<void> | undefined | 'failed' {
     try {
       // A queued message may still have to read entries that this write deletes.
@@ -236,6 +244,7 @@ export class OrderedEffects implements StepEffects {
     const needsRoom = ordered.batch.entries.length > 0 || ordered.batch.logStart?.keepsRest === false;
     if (this.#stopped || !needsRoom || !(cause instanceof DiskFullError)) return this.#fail(cause);
     this.#writing = null;
+    // `#held` also has the messages that began to wait during the write.
     this.#saves.putBack({ ...ordered, held: this.#held });
     this.#held = [];
     this.#isWaitingForSpace = true;
@@ -286,10 +295,12 @@ export class OrderedEffects implements StepEffects {
   }
 
   #endWrite(saved: EntriesSaved): void {
+    // A message that claims no entry waits only for a term and a vote, so index 0 asks whether one is queued.
     if (this.#writing?.termAndVote && !this.#saves.areNeededFor(0)) this.#handlers.onVoteWrite?.(true);
     this.#writing = null;
     // A write on a full disk reports the index 0.
     this.#durableIndex = saved.index || this.#durableIndex;
+    // Release before `onSaved` steps the core, or else the messages of that step would overtake these.
     const released = this.#held;
     this.#held = [];
     this.#release(released);

@@ -9,6 +9,8 @@ import type {
   Term,
 } from '../../../generated/vocabulary.ts';
 import { bootBallot, claimedIndex } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
+import { NO_INDEX, NO_TERM } from '../empty-log.ts';
 import type { DiskImage, LogStart, SaveBatch } from '../storage/storage.ts';
 
 export interface HeldSend {
@@ -27,8 +29,11 @@ export interface OrderedBatch {
 
 /** A batch that still accepts writes. */
 interface Draft {
+  /** The latest ones. They replace earlier ones, whose messages then wait for these. */
   termAndVote: SaveBatch['termAndVote'];
+  /** Precedes all of `entries`. */
   logStart: LogStart | null;
+  /** No list is empty. Each overwrites the log from its first index on. */
   entries: (readonly LogEntry[])[];
   held: HeldSend[];
 }
@@ -38,8 +43,9 @@ export const hasWrites = ({ termAndVote, logStart, entries }: SaveBatch): boolea
 
 /** True if a message that claims the log up to `index` must wait for this write. */
 export function isNeededFor({ termAndVote, logStart, entries }: SaveBatch, index: number): boolean {
+  // Every message depends on the term and the vote. A reset of the log concerns every entry.
   if (termAndVote !== null || (logStart?.keepsRest === false && index > 0)) return true;
-  return entries.some((request) => (request[0] as LogEntry).index <= index);
+  return entries.some((request) => defined(request[0]).index <= index);
 }
 
 const emptyDraft = (): Draft => ({ termAndVote: null, logStart: null, entries: [], held: [] });
@@ -50,6 +56,7 @@ export class OrderedSaves {
    * because storage applies a batch's `logStart` before its entries.
    */
   #sealed: OrderedBatch[] = [];
+  /** Follows all of `#sealed`, and takes the new writes. */
   #draft = emptyDraft();
   /** The state that the disk will have once all queued writes are done. */
   readonly #last: { index: LogIndex; term: Term; currentTerm: Term };
@@ -58,9 +65,10 @@ export class OrderedSaves {
     const { snapshot, log } = image;
     const { currentTerm, votedFor } = bootBallot(image);
     const entry = log[log.length - 1];
-    const index = entry?.index ?? snapshot?.lastIncludedIndex ?? (0 as LogIndex);
-    const term = entry?.term ?? snapshot?.lastIncludedTerm ?? (0 as Term);
+    const index = entry?.index ?? snapshot?.lastIncludedIndex ?? NO_INDEX;
+    const term = entry?.term ?? snapshot?.lastIncludedTerm ?? NO_TERM;
     this.#last = { index, term, currentTerm };
+    // A crash came between saving a snapshot and saving its term. Save that before anything is sent.
     if (currentTerm !== image.currentTerm) this.saveTermAndVote(currentTerm, votedFor);
   }
 
@@ -83,8 +91,11 @@ export class OrderedSaves {
 
   saveLogStart(start: LogStart): void {
     const { logStart, entries } = this.#draft;
-    if (entries.length > 0 || (logStart !== null && !(logStart.keepsRest && start.keepsRest))) this.#seal();
+    // A compaction supersedes an earlier one. If it replaced a reset, the old entries would stay on disk.
+    const mayReplace = logStart === null || (logStart.keepsRest && start.keepsRest);
+    if (entries.length > 0 || !mayReplace) this.#seal();
     this.#draft.logStart = start;
+    // A compaction within the log leaves its end as it is. Otherwise the log now ends at its start.
     if (start.keepsRest && start.index <= this.#last.index) return;
     this.#last.index = start.index;
     this.#last.term = start.term;
@@ -92,6 +103,7 @@ export class OrderedSaves {
 
   /** Holds the message until every write queued before it is durable. At least one must be pending. */
   hold(to: NodeId, message: ServerMessage): void {
+    // A draft without writes is never written, so a message in it would wait for an unrelated write.
     const last = hasWrites(this.#draft) ? this.#draft : (this.#sealed.at(-1) ?? this.#draft);
     last.held.push({ to, message });
   }
@@ -104,7 +116,7 @@ export class OrderedSaves {
   /** Returns the oldest batch; at least one must be pending. */
   next(): OrderedBatch {
     if (this.#sealed.length === 0) this.#seal();
-    return this.#sealed.shift() as OrderedBatch;
+    return defined(this.#sealed.shift());
   }
 
   /** Requeues a batch that could not be written, with the messages that were held for it meanwhile. */
@@ -138,7 +150,7 @@ export class OrderedSaves {
     return {
       batch,
       // Report index 0, because this write makes no entries durable.
-      saved: { ...saved, index: 0 as LogIndex, term: 0 as Term },
+      saved: { ...saved, index: NO_INDEX, term: NO_TERM },
       held: held.filter(({ message }) => claimedIndex(message) <= settled),
     };
   }
@@ -160,7 +172,7 @@ function latest<Request>(requests: readonly (Request | null)[]): Request | null 
 /** The highest index up to which no pending write changes the log on disk. */
 function settledIndex(waiting: readonly OrderedBatch[]): number {
   if (waiting.some(({ batch }) => batch.logStart?.keepsRest === false)) return 0;
-  const firsts = waiting.flatMap(({ batch }) => batch.entries.map((request) => request[0] as LogEntry));
+  const firsts = waiting.flatMap(({ batch }) => batch.entries.map((request) => defined(request[0])));
   return firsts.reduce((settled, { index }) => Math.min(settled, index - 1), Number.POSITIVE_INFINITY);
 }
 

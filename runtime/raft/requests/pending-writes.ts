@@ -3,7 +3,7 @@
  * they settle. A lock's release and a close wait for them, because the program may not.
  */
 
-import { assert } from '../../base/assert.ts';
+import { assert, rethrowIfBroken } from '../../base/assert.ts';
 import { inCallersContext } from '../../base/async-context.ts';
 import { NodeStoppedError } from '../../base/errors.ts';
 import { type JobOutcome, outcomeOf } from '../leadership/job-run.ts';
@@ -14,10 +14,11 @@ type Job = (lock: { isHeld(): boolean } | null) => unknown;
 export type Backlog = () => Promise<void> | undefined;
 
 export class PendingWrites {
-  /** Where calls wait to be sent. */
+  /** The windows whose queue is not empty. Each adds and removes itself. */
   readonly queues = new Set<{ refuseWaiting(error: Error): void }>();
   readonly #writes = new SpanList();
   readonly #writesForClose = new SpanList();
+  /** How many calls of `ended` are waiting. */
   #waitCount = 0;
 
   /** Settles like `write`. Every public method that writes calls this before it first waits. */
@@ -49,6 +50,7 @@ export class PendingWrites {
    * would be run again.
    */
   async underLock(job: (lock: never) => unknown, request: (job: Job) => Promise<unknown>): Promise<unknown> {
+    // The job's outcome, once it has ended with the lock held and only its writes are awaited.
     let done: JobOutcome | undefined;
     const run = inCallersContext(job);
     const settle = (outcome: JobOutcome) =>
@@ -57,6 +59,7 @@ export class PendingWrites {
       const mark = this.#writes.mark();
       const outcome = await outcomeOf(() => run(lock as never));
       const backlog = this.#writes.since(mark);
+      // Waiting keeps the next holder from running ahead of these writes. Without the lock, it cannot.
       if (backlog() === undefined || lock?.isHeld() !== true) return settle(outcome);
       done = outcome;
       // If a close runs out of time, the lock expires, instead of being released ahead of these writes.
@@ -67,6 +70,7 @@ export class PendingWrites {
     try {
       return await request(longer);
     } catch (error) {
+      rethrowIfBroken(error);
       return await settle(done ?? { error });
     }
   }
@@ -85,6 +89,7 @@ interface Span {
   /** The mark before its writes. */
   readonly mark: number;
   readonly ended: Promise<void>;
+  /** Its pending writes. At 0 the span leaves the list, and gets no more writes. */
   count: number;
   /** The neighbours that have pending writes, or that had some when this span ended. */
   previous: Span | undefined;
@@ -93,8 +98,11 @@ interface Span {
   fail(error: unknown): never;
 }
 
+/** The spans that have pending writes, by ascending mark. */
 class SpanList {
+  /** Undefined exactly if no write is pending. */
   #last: Span | undefined;
+  /** Only grows. A write joins `#last` only if no mark was taken since that span was opened. */
   #mark = 0;
 
   add<Result>(write: Promise<Result>): Promise<Result> {
@@ -112,6 +120,7 @@ class SpanList {
   /** The latest span comes first. It usually ends last, so each of thousands of jobs waits only once. */
   since(mark: number): Backlog {
     let span = this.#last;
+    // Close that span. Otherwise later writes would join it, and a steady stream would never let it end.
     this.mark();
     return () => {
       while (span?.count === 0) span = span.previous;
@@ -146,6 +155,7 @@ class SpanList {
     return span;
   }
 
+  /** The span keeps its own links: a backlog that stands at it goes on through `previous`. */
   #unlink({ previous, next }: Span): void {
     if (previous !== undefined) previous.next = next;
     if (next === undefined) this.#last = previous;

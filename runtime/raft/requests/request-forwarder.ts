@@ -9,6 +9,7 @@ import {
   type ServerMessage,
   verifiedCommit,
 } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import {
   AnswerTooLargeError,
   NotLeaderError,
@@ -19,6 +20,7 @@ import {
   UnusableAnswerError,
 } from '../../base/errors.ts';
 import type { Clock, Random, RunningTimer } from '../clock/clock.ts';
+import { NO_INDEX } from '../empty-log.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { ClientRequest, OpenRequests } from './client-requests.ts';
 
@@ -79,19 +81,23 @@ export class RequestForwarder {
    * before a restart could otherwise complete an unrelated request.
    */
   readonly #incarnation: number;
-  /** Keyed by `requestId`. */
+  /** Exactly the requests in the state `forwarded`, keyed by `requestId`. */
   readonly #forwarded = new Map<number, Forwarded>();
   readonly #applyWaiters = new ApplyWaiters();
+  /** The latest ping, until it is answered or abandoned. None of its commands has been sent. */
   #ping: Ping | null = null;
   /** The leader that was heard last, and when. */
   #heardFrom: NodeId | null = null;
   #heardMs = 0;
   /** The faster of the last two pings, because one may have met a busy process, or a faster request since. */
   #roundTripMs = 0;
+  /** The round trip of the last ping. Both are 0 at first, so the first commands wait for pings. */
   #lastPingMs = 0;
-  /** Requests that wait for a reachable leader. */
+  /** Requests that wait for a reachable leader. None has had an effect, and some may have timed out. */
   #waiting: ClientRequest[] = [];
+  /** Only grows, because the leader drops a command whose id is not above that of the last one. */
   #nextRequestId = 1;
+  /** Runs whenever `#waiting` is not empty. */
   #retryTimer: RunningTimer | null = null;
 
   constructor(dependencies: RequestForwarderDependencies) {
@@ -105,9 +111,11 @@ export class RequestForwarder {
     if (request.kind === 'query') return this.#forward(request, leaderId);
     const ping = this.#ping;
     const { clock, retryMs } = this.#dependencies;
-    const quietAfterMs = this.#roundTripMs < NEAR_SHARE * retryMs ? this.#roundTripMs : 2 * retryMs;
+    const isNear = this.#roundTripMs < NEAR_SHARE * retryMs;
+    const quietAfterMs = isNear ? this.#roundTripMs : 2 * retryMs;
     // A command must not overtake those that wait for a ping.
     if (ping === null && this.#quietMs(leaderId) < quietAfterMs) return this.#forward(request, leaderId);
+    // A ping that is lost, or went to another leader, is replaced. Its commands move to the new one.
     const isFresh = ping !== null && clock.nowMs() - ping.sentMs < PING_RETRIES * retryMs;
     if (isFresh && ping.leaderId === leaderId) ping.commands.push(request);
     else this.#sendPing(leaderId, [...(ping?.commands ?? []), request]);
@@ -153,12 +161,16 @@ export class RequestForwarder {
     const { from, incarnation, requestId, outcome, index } = response;
     if (requestId === this.#ping?.requestId) return this.#forwardCommands(from, incarnation);
     const forwarded = this.#forwarded.get(requestId);
+    // The request has ended, or was sent again under a new id, or is one from before a restart.
     if (incarnation !== this.#incarnation || forwarded?.leaderId !== from) return;
     this.#forwarded.delete(requestId);
     const { request, sentMs } = forwarded;
+    // A response includes the time to commit, so it can only lower the estimate.
     this.#roundTripMs = Math.min(this.#roundTripMs, this.#dependencies.clock.nowMs() - sentMs);
-    if (outcome === 'done' || outcome === 'answerTooLarge') this.#respondWhenApplied(request, response);
-    else if (outcome === 'unknown' && index > 0) this.#respondWhenApplied(request, response);
+    // With an index, 'unknown' means that the command was applied, and returned an unusable result.
+    const hasIndex =
+      outcome === 'done' || outcome === 'answerTooLarge' || (outcome === 'unknown' && index > 0);
+    if (hasIndex) this.#respondWhenApplied(request, response);
     else if (outcome === 'notLeader') this.#waitAgain(request);
     else if (outcome === 'unknown') this.#handleLostResponse(forwarded);
     else if (outcome === 'queueFull') request.fail(new QueueFullError(queueFull(from)));
@@ -188,6 +200,7 @@ export class RequestForwarder {
     const pingMs = this.#dependencies.clock.nowMs() - ping.sentMs;
     this.#roundTripMs = Math.min(pingMs, this.#lastPingMs);
     this.#lastPingMs = pingMs;
+    // A command that has timed out meanwhile was reported as 'refused', so it must not be sent.
     for (const command of ping.commands) if (!command.isSettled) this.#forward(command, from);
     this.#dependencies.scheduleTurn();
   }
@@ -251,6 +264,7 @@ export class RequestForwarder {
     );
   }
 
+  /** Its commands were never sent, so they can safely wait for any leader. */
   #abandonPing(): void {
     for (const command of this.#ping?.commands ?? []) this.#wait(command);
     this.#ping = null;
@@ -295,9 +309,11 @@ interface Waiter {
  * index, so that a subsequent local read sees its effect.
  */
 class ApplyWaiters {
+  /** Exactly the requests in the state `waitingToApply`. Their indexes are in no order. */
   readonly #waiting = new Map<ClientRequest, Waiter>();
+  /** The server's `lastApplied` after its latest step. */
   #lastApplied = 0;
-  /** The lowest index for which a request waits. */
+  /** At most the lowest index for which a request waits, so most steps need not scan `#waiting`. */
   #nextIndex = Number.POSITIVE_INFINITY;
 
   /** Calls `answer` once the log is applied up to `index`, possibly immediately. @thesis §6.4 */
@@ -349,8 +365,6 @@ const MAX_INCARNATIONS = 256;
 /** The limit of ForwardResponse.payload. A larger response would make the receiver close the connection. */
 export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
-const noIndex = 0 as LogIndex;
-
 type Result = Pick<ForwardResponse, 'outcome' | 'index' | 'payload'>;
 
 /** The leader's side of forwarding: handles each forwarded request at most once, and sends the response. */
@@ -364,7 +378,10 @@ export class ForwardHandler {
   readonly #lastRequestIds = new Map<string, number>();
   /** Buffered until the end of the turn. */
   #responses: { readonly to: NodeId; readonly response: ForwardResponse }[] = [];
-  /** The highest commit index that was sent to each follower. */
+  /**
+   * The commit index that each follower was last sent. It only saves heartbeats: if the message is lost, the
+   * next regular heartbeat makes up for it.
+   */
   readonly #sentCommits = new Map<NodeId, number>();
 
   constructor(dependencies: ForwardHandlerDependencies) {
@@ -374,9 +391,9 @@ export class ForwardHandler {
   receive(request: ForwardRequest): void {
     if (request.kind === 'command' && !this.#isNew(request)) return;
     if (request.kind === 'ping')
-      return this.#respond(request, { outcome: 'done', index: noIndex, payload: noPayload });
+      return this.#respond(request, { outcome: 'done', index: NO_INDEX, payload: noPayload });
     const { requests, enqueue } = this.#dependencies;
-    const failed = (error: RaftError, index = noIndex) =>
+    const failed = (error: RaftError, index = NO_INDEX) =>
       this.#respond(request, { outcome: outcomeOf(error), index, payload: noPayload });
     const done = (result: Uint8Array, index: LogIndex) => {
       const payload = request.kind === 'readIndex' ? this.#dependencies.readIndexPayload() : result;
@@ -419,10 +436,11 @@ export class ForwardHandler {
     const sender = `${incarnation}/${from}`;
     const lastRequestIds = this.#lastRequestIds;
     if (requestId <= (lastRequestIds.get(sender) ?? 0)) return false;
+    // Insert it anew, so that the first key is the incarnation that has been silent for longest.
     lastRequestIds.delete(sender);
     lastRequestIds.set(sender, requestId);
     if (lastRequestIds.size > MAX_INCARNATIONS)
-      lastRequestIds.delete(lastRequestIds.keys().next().value as string);
+      lastRequestIds.delete(defined(lastRequestIds.keys().next().value));
     return true;
   }
 

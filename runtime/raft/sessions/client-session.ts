@@ -1,5 +1,6 @@
 /** Client sessions make it safe to retry a command: it is applied exactly once. @thesis §6.3 */
 
+import { assert, defined } from '../../base/assert.ts';
 import {
   AnswerTooLargeError,
   FinalTimeoutError,
@@ -83,6 +84,8 @@ interface Call {
   readonly asRetry: ((unknown: RaftError) => Uint8Array) | undefined;
   /** The error of the latest attempt that may have taken effect, or null if there was none. */
   unknown: RaftError | null;
+  /** Set by `end`. From then on, other calls may acknowledge this one. */
+  isFinished: boolean;
 }
 
 /**
@@ -98,13 +101,16 @@ export async function openSession(node: ProposingNode): Promise<ClientSession> {
 export class ClientSession {
   readonly session: number;
   private readonly node: ProposingNode;
+  /** Only grows. A call with a reused number would be taken for a retry, and not be applied. */
   private nextSequence = 1;
   /**
    * The unacknowledged calls, by ascending sequence number. The value is the size of the result that the
    * servers cache for the call, or null while the call is unfinished. The oldest entry is always unfinished.
    */
   private readonly unacknowledged = new Map<number, number | null>();
+  /** The sum of the sizes in `unacknowledged`. */
   private keptBytes = 0;
+  /** How many calls have succeeded. A call that is being retried sees from it that the cluster works. */
   private responseCount = 0;
 
   constructor(node: ProposingNode, session: number) {
@@ -145,7 +151,9 @@ export class ClientSession {
    * Nothing is sent yet. Do not modify the bytes afterwards.
    */
   prepare(payload: Uint8Array): SessionCall {
+    // Null until the first `send`, so that a call that is never sent holds up no acknowledgement.
     let call: Call | null = null;
+    // Shared by overlapping calls of `send`. It is kept after a result or a final error, to repeat that.
     let sending: Promise<Uint8Array> | null = null;
     let isAbandoned = false;
     const attempt = async () => {
@@ -165,7 +173,7 @@ export class ClientSession {
     return {
       send() {
         if (isAbandoned && sending === null) return Promise.reject(abandonedError());
-        sending ??= attempt().catch((cause) => (isFinal(cause) ? Promise.reject(cause) : pause(cause)));
+        sending ??= attempt().catch((cause) => (isRetryable(cause) ? pause(cause) : Promise.reject(cause)));
         return sending;
       },
       abandon: () => {
@@ -197,14 +205,16 @@ export class ClientSession {
     const sequence = this.nextSequence;
     this.nextSequence += 1;
     this.unacknowledged.set(sequence, null);
-    return { sequence, payload, asRetry, unknown: null };
+    return { sequence, payload, asRetry, unknown: null, isFinished: false };
   }
 
   /** Marks the call as finished, so that it is never sent again. Idempotent. */
-  private end({ sequence }: Call, keptBytes: number): void {
-    if (this.unacknowledged.get(sequence) !== null) return;
-    this.unacknowledged.set(sequence, keptBytes);
+  private end(call: Call, keptBytes: number): void {
+    if (call.isFinished) return;
+    call.isFinished = true;
+    this.unacknowledged.set(call.sequence, keptBytes);
     this.keptBytes += keptBytes;
+    // Drop the finished calls up to the oldest unfinished one. The next envelope acknowledges them.
     for (const [oldest, bytes] of this.unacknowledged) {
       if (bytes === null) return;
       this.unacknowledged.delete(oldest);
@@ -212,12 +222,14 @@ export class ClientSession {
     }
   }
 
+  /** Rejects with the last unknown outcome if the attempts or the timeouts are used up. */
   private async sendWithRetries(call: Call, node = this.node): Promise<Uint8Array> {
     let timeouts = 0;
     let { responseCount } = this;
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && timeouts < MAX_TIMEOUTS; attempt += 1) {
+      const acknowledged = this.acknowledgedBy(call);
       try {
-        const { status, payload } = readResponse(await node.propose(this.envelope(call)));
+        const { status, payload } = readResponse(await node.propose(this.envelope(call, acknowledged)));
         if (status !== 'done') throw new SessionExpiredError(call.unknown === null ? 'refused' : 'unknown');
         this.end(call, RESPONSE_OVERHEAD_BYTES + payload.length);
         this.responseCount += 1;
@@ -231,38 +243,45 @@ export class ClientSession {
       responseCount = this.responseCount;
       if (call.unknown instanceof RequestTimeoutError) timeouts += 1;
     }
-    throw call.unknown as RaftError;
+    throw defined(call.unknown);
   }
 
   /** Records the error of an attempt. Marks the call as finished if a retry would fail in the same way. */
   private throwUnlessUnknown(call: Call, cause: unknown): void {
-    if (isFinal(cause)) {
+    if (!isRetryable(cause)) {
       this.end(call, 0);
       throw cause;
     }
     // An earlier attempt may still take effect, so the outcome stays unknown even if this one was rejected.
-    if ((cause as RaftError).outcome !== 'unknown') throw call.unknown ?? cause;
-    call.unknown = cause as RaftError;
+    if (cause.outcome !== 'unknown') throw call.unknown ?? cause;
+    call.unknown = cause;
   }
 
-  private envelope({ sequence, payload, asRetry, unknown }: Call): Uint8Array {
-    // Acknowledge only up to the oldest unfinished call. The servers discard acknowledged results, and a
-    // retry of that call still needs its cached result.
+  /**
+   * Acknowledges only up to the oldest unfinished call. The servers discard acknowledged results, and a retry
+   * of that call still needs its cached result.
+   */
+  private acknowledgedBy({ sequence, isFinished }: Call): number {
     const [oldest = sequence] = this.unacknowledged.keys();
+    assert(isFinished || oldest <= sequence, 'a session never acknowledges an unfinished call');
+    return oldest - 1;
+  }
+
+  private envelope({ sequence, payload, asRetry, unknown }: Call, acknowledged: number): Uint8Array {
     return encodeCommand({
       kind: 'call',
       session: this.session,
       sequence,
-      acknowledged: oldest - 1,
+      acknowledged,
       payload: unknown === null || asRetry === undefined ? payload : asRetry(unknown),
     });
   }
 }
 
-/** Whether a retry would fail in the same way. */
-function isFinal(cause: unknown): boolean {
+/** False if a retry would fail in the same way. */
+function isRetryable(cause: unknown): cause is RaftError {
   const finalErrors = [SessionExpiredError, AnswerTooLargeError, UnusableAnswerError];
-  return !(cause instanceof RaftError) || finalErrors.some((final) => cause instanceof final);
+  return cause instanceof RaftError && !finalErrors.some((final) => cause instanceof final);
 }
 
 /** This error's outcome is not 'refused', because an earlier attempt may have taken effect. */

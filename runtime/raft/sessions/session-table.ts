@@ -1,10 +1,11 @@
 /** The open sessions, and the cached results that retries may need. @thesis §6.3 */
 
+import { assert, defined } from '../../base/assert.ts';
 import { joinBytes } from '../../base/join-bytes.ts';
 import type { SessionResponse } from './envelope.ts';
 
 interface Session {
-  /** The results of calls up to this sequence number have been discarded. */
+  /** Only grows. The results of calls up to this sequence number have been discarded. */
   acknowledged: number;
   /** The cached results by sequence number, in the order in which the calls were applied. */
   readonly results: Map<number, Uint8Array>;
@@ -33,7 +34,12 @@ export class SessionTable {
   readonly #maxSessions: number;
   /** The least recently used session comes first. */
   readonly #sessions = new Map<number, Session>();
+  /** How many sessions were ever opened. It is part of a snapshot, so every replica derives the same ids. */
   #openedCount = 0;
+  /**
+   * The sum of `bytes` over all sessions. It decides evictions, and `decode` computes it anew. If it drifted,
+   * a replica that has restored a snapshot would evict other sessions than the rest.
+   */
   #bytes = 0;
 
   constructor(maxSessions: number) {
@@ -57,8 +63,10 @@ export class SessionTable {
     this.#openedCount += 1;
     const id =
       salt === undefined ? this.#openedCount : SALTED_IDS + ((salt + this.#openedCount) % SALTED_IDS);
+    // Two salts can give the same id. The new session then replaces the old one, with its results.
+    this.#bytes -= this.#sessions.get(id)?.bytes ?? 0;
     this.#sessions.set(id, emptySession());
-    if (this.#sessions.size > this.#maxSessions) this.close(this.#sessions.keys().next().value as number);
+    if (this.#sessions.size > this.#maxSessions) this.close(defined(this.#sessions.keys().next().value));
     return id;
   }
 
@@ -91,7 +99,10 @@ export class SessionTable {
     if (session !== undefined) this.#cache(session, call.sequence, response);
   }
 
-  /** Returns the cached result of a call that was applied earlier. */
+  /**
+   * Returns the cached result of a call that was applied earlier. A call is 'stale' if its client has
+   * acknowledged it, as when the network has delayed a duplicate.
+   */
   repeat(call: Call): SessionResponse {
     const session = this.#touch(call);
     if (session === undefined) return { status: 'expired', payload: nothing };
@@ -112,10 +123,13 @@ export class SessionTable {
   /** Encodes the table for a snapshot. Equal tables give identical bytes. */
   encode(): Uint8Array {
     const parts = [numbers(this.#openedCount, this.#sessions.size)];
-    for (const [number, { acknowledged, results }] of this.#sessions) {
+    let totalBytes = 0;
+    for (const [number, { acknowledged, results, bytes }] of this.#sessions) {
+      totalBytes += bytes;
       parts.push(numbers(number, acknowledged, results.size));
       for (const [sequence, response] of results) parts.push(numbers(sequence, response.length), response);
     }
+    assert(totalBytes === this.#bytes, 'the byte count that evicts sessions is the sum of their results');
     return joinBytes(parts);
   }
 
@@ -160,6 +174,7 @@ export class SessionTable {
 
   #discardAcknowledged(session: Session, acknowledged: number): void {
     const { acknowledged: before, results } = session;
+    // Calls may be applied out of order, so a later one can carry an older acknowledgement.
     if (acknowledged <= before) return;
     session.acknowledged = acknowledged;
     // Iterate over the smaller set: a client may have thousands of unfinished calls, or acknowledge calls

@@ -45,6 +45,7 @@ export interface LogWriterSettings {
 /** A segment that contains batches. Only the last one is written to. */
 interface HeldSegment {
   readonly ordinal: number;
+  /** No entry in it that the log may need has a higher index. A reset of the log sets it to 0. */
   highestIndex: number;
   readonly followsGap: boolean;
 }
@@ -54,6 +55,7 @@ interface OpenSegment {
   readonly path: string;
   readonly file: number;
   readonly segmentBytes: number;
+  /** The offset after its last durable batch; at most `segmentBytes`. */
   end: number;
 }
 
@@ -84,11 +86,15 @@ export class LogWriter {
   readonly #batches: OpenedBatches;
   /** Null if the codec does not report the lengths of entries. All entries then stay in memory. */
   readonly #recent: RecentEntries<RecentBatch> | null;
+  /** By ascending ordinal. A segment joins when its first batch is durable, and leaves when released. */
   #held: HeldSegment[];
+  /** The last of `#held`. Null if the next batch must start a segment, and after `close`. */
   #open: OpenSegment | null = null;
+  /** Advances only when a batch is durable, so a write that is retried leaves no gap in the numbers. */
   #nextSequence: number;
   /** The index before the first entry that the log needs. */
   #startIndex: number;
+  /** The last durable entry, or `#startIndex` if there is none after it. Falls if a batch overwrites. */
   #lastIndex: number;
   /** Set if a snapshot has replaced the log, and the next batch must record the reset. */
   #restartsAfter: LogPosition | null = null;
@@ -201,6 +207,7 @@ export class LogWriter {
     this.#open = null;
   }
 
+  /** All batches share `#buffer`, so the previous write must have ended. `FileStorage` checks that. */
   #append(batch: Batch): Promise<void> | void {
     this.#assertNoGap(batch);
     const extentBytes = this.#buffer.fill(batch, batch);
@@ -222,9 +229,10 @@ export class LogWriter {
     return { file, bytes: this.#buffer.bytes, from: 0, to: extentBytes, position: end };
   }
 
+  /** A batch may overwrite entries after the start of the log, or continue it. Recovery accepts no gap. */
   #assertNoGap({ entries, resetsAfter }: BatchContent): void {
-    const [start, last] =
-      resetsAfter === null ? [this.#startIndex, this.#lastIndex] : [resetsAfter.index, resetsAfter.index];
+    const start = resetsAfter?.index ?? this.#startIndex;
+    const last = resetsAfter?.index ?? this.#lastIndex;
     const firstIndex = entries[0]?.index ?? last + 1;
     if (firstIndex > start && firstIndex <= last + 1) return;
     throw new BrokenInvariantError(
@@ -232,6 +240,7 @@ export class LogWriter {
     );
   }
 
+  /** Waits for a segment that is large enough. Nothing is written yet, so a shortage can be retried. */
   async #rollWhenReady(extentBytes: number, batch: Batch): Promise<void> {
     let prepared: PreparedSegment;
     try {
@@ -242,6 +251,7 @@ export class LogWriter {
     await this.#roll(prepared, extentBytes, batch);
   }
 
+  /** Writes the first batch of a segment, behind its header. It becomes `#open` only in `#advance`. */
   #roll(prepared: PreparedSegment, extentBytes: number, batch: Batch): Promise<void> | void {
     const { ordinal, file, segmentBytes } = prepared;
     const path = join(this.#location.directory, segmentName(ordinal));
@@ -320,11 +330,13 @@ export class LogWriter {
       writeAllSync(this.#files, { ...request, bytes, from: 0, to: byteLength });
       this.#files.flushSync(request.file);
     } catch {
+      // Any I/O error. A partial batch may remain, so report the first error as it is, which is fatal.
       return this.#abandon(pending, cause);
     }
     return this.#abandon(pending, this.#diskFull(cause));
   }
 
+  /** Returns `cause`. A new segment goes back to the supply, which hands it out again or closes it. */
   #abandon({ prepared }: PendingWrite, cause: unknown): unknown {
     if (prepared !== null) this.#supply.putBack(prepared);
     return cause;
@@ -350,6 +362,7 @@ export class LogWriter {
     target.end = request.position + byteLength;
     this.#nextSequence = sequence + 1;
     if (resetsAfter !== null) {
+      // No earlier entry is needed any more. Old indexes above the new start would keep their segments.
       this.#held = this.#held.map((segment) => ({ ...segment, highestIndex: 0 }));
       this.#startIndex = resetsAfter.index;
       this.#lastIndex = resetsAfter.index;

@@ -61,8 +61,13 @@ export const projects = {
   nodenext: {
     files: { 'program.ts': esModule },
     options: {
-      ...{ module: 'nodenext', target: 'esnext', types: [], noUncheckedIndexedAccess: true },
-      ...{ exactOptionalPropertyTypes: true, verbatimModuleSyntax: true, isolatedModules: true },
+      module: 'nodenext',
+      target: 'esnext',
+      types: [],
+      noUncheckedIndexedAccess: true,
+      exactOptionalPropertyTypes: true,
+      verbatimModuleSyntax: true,
+      isolatedModules: true,
     },
   },
   commonjs: { files: { 'program.cts': commonJs }, options: { module: 'commonjs', target: 'es2022' } },

@@ -106,7 +106,10 @@ export class KubernetesServer {
     return new Promise((resolve, reject) => {
       const call = request(
         {
-          ...{ host: '127.0.0.1', port: this.#port, path, method },
+          host: '127.0.0.1',
+          port: this.#port,
+          path,
+          method,
           ca: readFileSync(join(this.#directory, 'apiserver.crt')),
           headers: { authorization: `Bearer ${TOKEN}`, 'content-type': type },
         },

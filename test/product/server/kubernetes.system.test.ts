@@ -74,7 +74,10 @@ async function moveFromEtcd(): Promise<Inventory> {
 }
 
 const configMap = (name: string, data = '0', resourceVersion = '') => ({
-  ...{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, resourceVersion }, data: { data } },
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name, resourceVersion },
+  data: { data },
 });
 
 /** The first changes that a Kubernetes client sees, as `name @revision`. */

@@ -92,7 +92,10 @@ class World {
     const nodes = HOSTS.map(
       (id) =>
         new RaftNode({
-          ...{ id, voters: HOSTS, storage: new MemoryStorage(), random: () => 0.5 },
+          id,
+          voters: HOSTS,
+          storage: new MemoryStorage(),
+          random: () => 0.5,
           transport: network.join(id as NodeId),
           clock: this.#clocks.get(id) as Clock,
           stateMachine: machineOf(id),

@@ -32,7 +32,11 @@ function answerOf(id: string, { groups, parts = [] }: Cluster, poll: Poll, count
   const gone = [...named(poll.down), ...named(poll.closed)];
   const own = Object.entries(groups).filter(([, digits]) => named(digits).includes(id) && !gone.includes(id));
   return {
-    ...{ ...HOST_HEALTH, id, cluster: 'shop', isDiskFull: false, metrics: '' },
+    ...HOST_HEALTH,
+    id,
+    cluster: 'shop',
+    isDiskFull: false,
+    metrics: '',
     hosts: named(Object.values(groups).join('')).map((other) => ({
       id: other,
       isReachable: !named(poll.down).includes(other),

@@ -100,8 +100,13 @@ describe('the moments of a playground', () => {
     const entry = fileURLToPath(new URL('../../../tools/inspect/playground/playground.ts', import.meta.url));
 
     const { errors, metafile } = await build({
-      ...{ entryPoints: [entry], bundle: true, write: false, platform: 'browser', format: 'esm' },
-      ...{ metafile: true, logLevel: 'silent' },
+      entryPoints: [entry],
+      bundle: true,
+      write: false,
+      platform: 'browser',
+      format: 'esm',
+      metafile: true,
+      logLevel: 'silent',
     });
 
     expect(errors).toEqual([]);

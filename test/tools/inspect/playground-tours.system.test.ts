@@ -92,7 +92,8 @@ describe('tours', () => {
       },
     ]);
     expect(task).toMatchObject({
-      ...{ caption: 'Make n2 the leader.', because: 'It is so.' },
+      caption: 'Make n2 the leader.',
+      because: 'It is so.',
       hints: [{ text: 'Start it.' }, { text: 'Try it.', conditions: [] }],
       solution: ['elect n2', 'settle'],
     });

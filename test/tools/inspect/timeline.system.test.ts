@@ -224,7 +224,10 @@ describe('a timeline', () => {
     const message = (sessionId: string, status: string) =>
       timeline.take({
         type: '@xstate.snapshot',
-        ...{ sessionId, rootId: sessionId, createdAt: '0', snapshot: { value: 'a', status } },
+        sessionId,
+        rootId: sessionId,
+        createdAt: '0',
+        snapshot: { value: 'a', status },
       } as never);
 
     for (let count = 0; count < 100; count += 1) message(`x:${count}`, 'stopped');
@@ -250,7 +253,13 @@ describe('a timeline', () => {
         const { value, context, status, view, lines } = timeline.snapshotAt('n1', number) ?? {};
         const { type } = timeline.moment(number)?.event ?? {};
         return {
-          ...{ type, value, context, status, view, lines, flights: inFlightAt(timeline, number) },
+          type,
+          value,
+          context,
+          status,
+          view,
+          lines,
+          flights: inFlightAt(timeline, number),
           timers: timeline.timersAt('n1', number),
           log: timeline.logAt('n1', number),
         };

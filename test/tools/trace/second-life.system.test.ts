@@ -44,7 +44,10 @@ it('a restarted server records the entries on its disk in full', async () => {
 
 it('an entry that a snapshot has replaced on the disk, before it was recorded, has no command any more', () => {
   const entry = {
-    ...{ term: 1, index: 1, kind: 'command', configuration: null },
+    term: 1,
+    index: 1,
+    kind: 'command',
+    configuration: null,
     get command(): Uint8Array {
       throw new Error('The segment is gone.');
     },

@@ -36,8 +36,13 @@ beforeAll(async () => {
   writeFiles(join(edited.root, 'generated'), await translate(new BundledSource(edited.root), emitters));
   // vitest would compile hundreds of modules one by one.
   await build({
-    ...{ absWorkingDir: edited.root, entryPoints: [entry], outfile: 'tools/build/bundle.mjs' },
-    ...{ bundle: true, packages: 'external', platform: 'node', format: 'esm' },
+    absWorkingDir: edited.root,
+    entryPoints: [entry],
+    outfile: 'tools/build/bundle.mjs',
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
   });
   tools = (await edited.load('tools/build/bundle.mjs')).tools as typeof tools;
 });

@@ -20,6 +20,7 @@ import { serveSettings } from '../../../runtime/server/command-line/settings/ser
 import { reachableUrls } from '../../../runtime/server/command-line/settings/server-addresses.ts';
 import { settingNames } from '../../../runtime/server/command-line/settings/setting-table.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
+import { requireProgram } from '../../setup/programs.ts';
 
 const settingsFrom = (flags: Flags, environment: Environment = {}) =>
   serveSettings(gatherSettings(flags, environment));
@@ -193,13 +194,15 @@ describe('a flag', () => {
     expect(notesFrom({ [flag]: value })).toEqual([]);
   });
 
-  it('of the installed etcd is accepted with its default value, without a warning', () => {
+  it('of the installed etcd is accepted with its default value, without a warning', (context) => {
+    requireProgram(context, 'etcd');
     const { stdout, stderr } = spawnSync('/usr/bin/env', ['etcd', '--help'], { encoding: 'utf8' });
     const listed = [...`${stdout}${stderr}`.matchAll(/^ {2}--([\w-]+) '?([^'\n]*)'?$/gm)];
     const initial = (text: string) =>
       text.replace(/^\$\{name\}/, 'default').replace('math.MaxUint32', '4294967295');
     const flags = Object.fromEntries(listed.map(([, name = '', text = '']) => [name, initial(text)]));
 
+    expect(flags).toHaveProperty('listen-client-urls');
     expect(settingsFrom(flags).notes.filter(({ level }) => level === 'warn')).toEqual([]);
     expect(optionsIn(...Object.entries(flags).map(([name, text]) => `-${name}=${text}`))).toBeDefined();
   });

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
 import { nodeFileSystem } from '../../../../runtime/node/system/file-system.ts';
 import { DiskFullError } from '../../../../runtime/raft/storage/storage-errors.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
@@ -33,13 +33,12 @@ function simulated(): SmallDisk {
   return { directory: '/data', files };
 }
 
-/** Null if mounting is not allowed. */
-function mounted(): SmallDisk | null {
+function mounted({ skip }: TestContext): SmallDisk {
   const directory = newDirectory();
   try {
     execFileSync('/bin/mount', ['-t', 'tmpfs', '-o', 'size=1536k', 'none', directory], { stdio: 'ignore' });
   } catch {
-    return null;
+    skip('this machine does not allow mounting a tmpfs');
   }
   onTestFinished(() => {
     execFileSync('/bin/umount', [directory]);
@@ -50,10 +49,10 @@ function mounted(): SmallDisk | null {
 
 describe.each([
   { name: 'simulated', makeDisk: simulated },
-  { name: 'mounted, if this is allowed', makeDisk: () => mounted() ?? simulated() },
+  { name: 'mounted', makeDisk: mounted },
 ])('a full disk ($name)', ({ makeDisk }) => {
-  it('rejects entries until a snapshot replaces the log, which frees space', async () => {
-    const { directory, files } = makeDisk();
+  it('rejects entries until a snapshot replaces the log, which frees space', async (context) => {
+    const { directory, files } = makeDisk(context);
     const storage = storageIn(directory, { files, segmentBytes });
     await storage.open();
     await storage.write(voting(vote(1, 'n1'), entries(1, 1)));

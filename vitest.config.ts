@@ -1,13 +1,22 @@
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
+const root = import.meta.dirname.replaceAll('\\', '/');
 const bundledServer = './test/product/server/bundle-program.ts';
 const bundledThread = './test/runtime/node/thread/bundle-thread.ts';
 const externalPrograms = './test/setup/programs.ts';
 const pacedClock = './test/setup/use-paced-clock.ts';
 const assertions = './test/setup/fail-on-assertions.ts';
+
+/**
+ * A test fails if it has called no `expect`. Projects from the Raft template get this file without
+ * test/setup, and their own tests may check in other ways.
+ */
+const requireAssertions = existsSync(`${root}/test/setup`);
+const hasAcceptedFailures = existsSync(`${root}/test/spec/paper/accepted-differences.txt`);
 
 /** A file's name says its tier: `npm run test:system` runs these, and `npm test` all others. */
 const SYSTEM_TESTS = '**/*.system.test.ts';
@@ -53,6 +62,8 @@ const projects = [
     include: defaultTestsIn('spec/paper', 'spec/scenarios'),
     // An edit of the spec may change what these tests expect: see tools/verification/verify/differences.
     runner: './tools/verification/verify/differences/protocol-test-runner.ts',
+    // An accepted failure may end a test before its first `expect`.
+    expect: { requireAssertions: requireAssertions && !hasAcceptedFailures },
   },
   { name: 'cluster', include: defaultTestsIn('product'), globalSetup: bundledServer },
   { name: 'assembly', include: defaultTestsIn('tools/verification') },
@@ -97,7 +108,6 @@ class LongFilesFirst extends BaseSequencer {
   }
 }
 
-const root = import.meta.dirname.replaceAll('\\', '/');
 /** `tsc -b` writes no code for the page, and the others import TypeScript while they run. */
 const onlyAsSource =
   /^tools\/(inspect\/page|generate|verification\/(bugs|mutate|verify)|kit\/(?!checker)\w+)\//;
@@ -145,7 +155,7 @@ export default defineConfig(({ mode }) => ({
     // These limits only end what hangs. No test makes a claim about speed.
     testTimeout: 900_000,
     hookTimeout: 900_000,
-    expect: { poll: { timeout: 240_000 } },
+    expect: { requireAssertions, poll: { timeout: 240_000 } },
     pool: 'forks',
     execArgv: v8Options,
     env: {

@@ -166,6 +166,9 @@ describe('a server that replaces etcd', () => {
     }
 
     await server.until(() => server.stderr.includes('"event":"compacted","revision":3'));
+    const body = JSON.stringify({ key: 'YQ==', revision: 2 });
+    const range = await fetch(`http://127.0.0.1:${clientPort}/v3/kv/range`, { method: 'POST', body });
+    expect(await range.text()).toContain('required revision has been compacted');
   });
 
   it('serves only metrics and health on a separate port', async () => {

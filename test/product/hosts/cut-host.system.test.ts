@@ -45,7 +45,7 @@ it('all groups elect a reachable leader, in whichever direction the connection i
 
     const countLed = async () =>
       (await look()).reduce((sum, report, at) => (at === most ? sum : sum + report.leads), 0);
-    while ((await countLed()) < COUNT);
+    await expect.poll(countLed).toBeGreaterThanOrEqual(COUNT);
     network.restore();
   }
 });

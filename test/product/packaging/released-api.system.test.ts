@@ -236,9 +236,8 @@ it('a program written against the first release finds every value and every type
 
   expect(Object.keys(raftchart)).toEqual(expect.arrayContaining([...values]));
   expect(types).toBeNull();
-});
 
-it('the former names of the backup types mean what they did', () => {
+  // The former names of the backup types mean what they did.
   type TableBackup = NonNullable<Parameters<typeof raftchart.backUpTable>[2]>;
   type TableRestore = typeof raftchart.restoreTable;
 

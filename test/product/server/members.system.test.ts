@@ -50,6 +50,7 @@ it('a new server can replace a dead one', async () => {
 
   await cluster.kill('a');
   await put('d', 'k');
+  expect(await valueAt(cluster.endpointOf('c'), 'k')).toBe('value');
 });
 
 it('a server without its disk is rejected until it is removed and added, and then has a new id', async () => {

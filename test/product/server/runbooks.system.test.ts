@@ -243,4 +243,5 @@ test('a server may join a cluster beside other data', async () => {
   );
 
   await server.prints('"event":"looking"');
+  expect(server.output).not.toContain('Cannot start in');
 });

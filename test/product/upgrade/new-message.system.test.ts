@@ -83,7 +83,7 @@ it('a new cluster of openNode acts on the message, whatever the delay for upgrad
     ['n1', 'n2', 'n3'].map((id) => open(cluster, id, { machineVersionDelayMs: 86_400_000 })),
   );
 
-  await eventually('the followers take snapshots', () => nodes.filter(hasSnapshot).length >= 2);
+  await expect.poll(() => nodes.filter(hasSnapshot).length).toBeGreaterThanOrEqual(2);
 });
 
 it('while a founder has never run, a leader drops the message and says so once', async () => {
@@ -114,9 +114,9 @@ async function start(path: string, dataDir: string, port: number): Promise<TestP
 }
 
 const untilSnapshotIn = (dataDir: string) =>
-  eventually('a follower takes a snapshot', () =>
-    readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).some((path) => path.endsWith('.snapshot')),
-  );
+  expect
+    .poll(() => readdirSync(dataDir, { recursive: true }))
+    .toContainEqual(expect.stringMatching(/\.snapshot$/));
 
 it('a new cluster of `raftchart start` acts on the message', async () => {
   const dataDir = newDirectory();

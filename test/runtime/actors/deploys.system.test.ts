@@ -86,7 +86,7 @@ describe('a deploy', () => {
     await second.waitFor('a', ({ context }) => context.result === 7);
     await cluster.advance(DAY_MS);
 
-    await second.waitFor('a', isDone);
+    expect(await second.waitFor('a', isDone)).toMatchObject({ value: 'end', context: { result: 7 } });
   });
 
   it('that adds an invoke to an active state is refused for that actor, which can still be stopped', async () => {
@@ -160,7 +160,7 @@ describe('a deploy', () => {
 
     await second.resume('a');
 
-    await second.waitFor('a', isDone);
+    expect((await second.waitFor('a', isDone)).value).toBe('end');
   });
 
   it('cannot leave an active actor in a final state', async () => {

@@ -75,6 +75,7 @@ describe('an event', () => {
 
     const snapshot = await orders.start('a', { cents: 1 });
 
+    expect(snapshot.context.cents).toBe(1);
     expectTypeOf(snapshot.context.cents).toBeNumber();
     expectTypeOf(orders.start).parameter(1).toEqualTypeOf<{ cents: number }>();
     // @ts-expect-error: the machine has no such event.

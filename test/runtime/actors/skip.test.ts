@@ -31,7 +31,7 @@ it.each([
   await edited.skip('a');
   await cluster.advance(2 * DAY_MS);
 
-  await edited.waitFor('a', isDone);
+  expect((await edited.waitFor('a', isDone)).value).toBe('done');
 });
 
 it('does not reject a promise that has only waited for the event that it discards', async () => {

@@ -246,6 +246,7 @@ function describeMembers({ listener, transport, setPeers }: Access): void {
     say(n1, n3, 1);
 
     await listener(n3).received(1);
+    expect(listener(n3).messages).toEqual([vote(n1, 1)]);
   });
 }
 

@@ -152,9 +152,7 @@ describe('an idle group', () => {
     const learner = await back.openGroup('stock', { stateMachine: new Journal(), joinExisting: true });
 
     const last = [one, leader].map((node) => node.status().lastLogIndex);
-    await eventually('h3 has all entries', () =>
-      [voter, learner].every((node, at) => node.status().lastApplied === last[at]),
-    );
+    await expect.poll(() => [voter, learner].map((node) => node.status().lastApplied)).toEqual(last);
   });
 
   it('does not quiesce while it has a job', async () => {

@@ -101,6 +101,7 @@ describe('in slices, a machine gives the same responses, byte for byte, as witho
   });
 
   it('to queries during a command: they see the store before it', () => {
+    let queryCount = 0;
     fc.assert(
       fc.property(requests, anyRequest, (requests, last) => {
         const machine = new KeyValueMachine({ limits: smallest });
@@ -109,10 +110,15 @@ describe('in slices, a machine gives the same responses, byte for byte, as witho
         const work = begin(machine, last);
         if (work instanceof Uint8Array) return;
 
-        while (work.next() === null) expect(answerBytes(machine, everything)).toEqual(before);
+        while (work.next() === null) {
+          expect(answerBytes(machine, everything)).toEqual(before);
+          queryCount += 1;
+        }
       }),
       { numRuns: 300 },
     );
+
+    expect(queryCount).toBeGreaterThan(0);
   });
 });
 

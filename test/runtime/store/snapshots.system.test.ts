@@ -73,7 +73,10 @@ function expectSameAnswer(one: Laggard, other: Laggard, request: KvRequest): voi
 }
 
 function expectSameBytes(actual: Uint8Array, expected: Uint8Array): void {
-  if (Buffer.compare(actual, expected) !== 0) expect(actual).toEqual(expected);
+  // `toEqual` is slow, but shows the difference.
+  const order = Buffer.compare(actual, expected);
+  if (order !== 0) expect(actual).toEqual(expected);
+  expect(order).toBe(0);
 }
 
 /** After all compacted versions are freed. The layout of the memory is not part of the state. */

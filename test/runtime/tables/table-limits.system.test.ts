@@ -4,7 +4,6 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { revisionOf, SharedStore } from '../../../runtime/member/shared-store.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { readState } from '../../../runtime/tables/shard-state.ts';
-import { eventually } from '../../product/server/eventually.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 
 const sharedHosts = OpenedHosts.forFile();
@@ -55,7 +54,7 @@ it('splits a large shard whose first prefix has most of the keys', async () => {
 
   for (const key of ['b/1', 'c/1']) await table.set(key, 'x'.repeat(15_000));
 
-  await eventually('each large value has a shard', () => table.parts.includes('c'));
+  await expect.poll(() => table.parts).toContain('c');
 });
 
 it('rejects arguments of the wrong type', async () => {

@@ -44,7 +44,7 @@ for (const machine of machines) {
   for (const { name, transitions } of machine.charts) {
     describe(name, () => {
       for (const transition of transitions.filter((one) => paths.isPossible(one)))
-        test(testNameOf(transition), () => paths.run(transition));
+        test(testNameOf(transition), () => expect(() => paths.run(transition)).not.toThrow());
     });
   }
 }

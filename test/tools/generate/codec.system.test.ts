@@ -112,7 +112,7 @@ describe('the codec', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat({ max: 8 }), (noise, number) => {
         const decoded = decode(Uint8Array.of(number, ...noise));
-        if (!isMessageRefusal(decoded)) expect(refusePeerMessage(decoded)).toBeNull();
+        expect(isMessageRefusal(decoded) ? null : refusePeerMessage(decoded)).toBeNull();
       }),
       { numRuns: 3000 },
     );

@@ -107,11 +107,8 @@ it.each([
   const field = `/** ${tags} */\n  readonly hops: ${type};`;
   const fixture = fixtureWith(both.replace(count, `${count}\n  ${field}`));
 
-  try {
-    codecOf(fixture);
-    expect.unreachable('The generator has accepted the tags.');
-  } catch (thrown) {
-    expect(thrown).toBeInstanceOf(ChartRefused);
-    expect((thrown as ChartRefused).message).toMatch(expected);
-  }
+  const generate = () => codecOf(fixture);
+
+  expect(generate).toThrow(ChartRefused);
+  expect(generate).toThrow(expected);
 });

@@ -85,9 +85,8 @@ describe('the check of trace files', () => {
       'n2.ndjson': server,
     });
 
-    await checkTraceFiles([join(folder, 'run.ndjson')]);
-    await checkTraceFiles([join(folder, 'run.ndjson.gz')]);
-    await checkTraceFiles([join(folder, 'n1.ndjson'), join(folder, 'n2.ndjson')]);
+    for (const names of [['run.ndjson'], ['run.ndjson.gz'], ['n1.ndjson', 'n2.ndjson']])
+      await expect(checkTraceFiles(names.map((name) => join(folder, name)))).resolves.toBeUndefined();
   });
 
   it.each([

@@ -94,10 +94,12 @@ describe.each(outcomes.map(([model, outcome]) => ({ name: model.name, model, out
     });
 
     it('shrinks an illegal history to one that is illegal, but legal without any of its reads', () => {
+      let illegalCount = 0;
       fc.assert(
         fc.property(histories(outcome), (history) => {
           const verdict = judge(history, model);
           if (verdict.verdict !== 'illegal') return;
+          illegalCount += 1;
 
           expect(isLinearizable(verdict.shrunk, model)).toBe(false);
           for (const operation of verdict.shrunk) {
@@ -112,13 +114,17 @@ describe.each(outcomes.map(([model, outcome]) => ({ name: model.name, model, out
         }),
         { numRuns: 500 },
       );
+
+      expect(illegalCount).toBeGreaterThan(0);
     });
 
     it('can remove an operation and all its dependents from a legal history, which stays legal', () => {
+      let legalCount = 0;
       fc.assert(
         fc.property(histories(outcome), fc.nat(6), (history, at) => {
           const cause = history[at];
           if (cause === undefined || !isLinearizable(history, model)) return;
+          legalCount += 1;
           const removed = withDependents(history, cause, model);
           expect(
             isLinearizable(
@@ -129,13 +135,17 @@ describe.each(outcomes.map(([model, outcome]) => ({ name: model.name, model, out
         }),
         { numRuns: 4000 },
       );
+
+      expect(legalCount).toBeGreaterThan(0);
     });
 
     it('reports a longest order that is legal and respects the order of time', () => {
+      let illegalCount = 0;
       fc.assert(
         fc.property(histories(outcome), (history) => {
           const verdict = judge(history, model);
           if (verdict.verdict !== 'illegal') return;
+          illegalCount += 1;
 
           let state = model.init();
           verdict.longest.forEach(({ input, output, call }, at) => {
@@ -149,6 +159,8 @@ describe.each(outcomes.map(([model, outcome]) => ({ name: model.name, model, out
         }),
         { numRuns: 1000 },
       );
+
+      expect(illegalCount).toBeGreaterThan(0);
     });
   },
 );

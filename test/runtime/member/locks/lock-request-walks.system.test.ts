@@ -45,9 +45,11 @@ describe('on every path, a request', () => {
   });
 
   it('leaves the queue before it ends, if it may have been enqueued', () => {
+    let endedCount = 0;
     onEveryPath((orders, walk) => {
       const last = walk.at(-1)?.after;
       if (last?.role !== 'ended') return;
+      endedCount += 1;
       const queue = orders.map(({ type }) => type).filter((type) => /Queue$/.test(type));
       const request = last.at?.context as LockRequestState | undefined;
       const end = walk.find(({ after }) => after.role === 'ended');
@@ -55,16 +57,22 @@ describe('on every path, a request', () => {
 
       expect(queue.at(-1)).toBe(mayBeInQueue ? 'leaveQueue' : 'joinQueue');
     });
+
+    expect(endedCount).toBeGreaterThan(0);
   });
 
   it('aborts a job that has lost its lock before the job can report success', () => {
+    let abortCount = 0;
     onEveryPath((orders) => {
       const types = orders.filter(({ type }) => ['startJob', 'abortJob', 'settle'].includes(type));
       const abort = types.findIndex(({ type }) => type === 'abortJob');
       if (abort === -1) return;
+      abortCount += 1;
 
       expect(types[abort - 1]?.type).toBe('startJob');
       expect(types.slice(abort + 1).map(({ given }) => given[0])).not.toContain('done');
     });
+
+    expect(abortCount).toBeGreaterThan(0);
   });
 });

@@ -21,11 +21,12 @@ it('keeps its data across a restart, and uses no port', async () => {
     expect(spy).not.toHaveBeenCalledWith(expect.objectContaining({ port: expect.anything() }));
 });
 
-it('has types that allow either form, but no mixture', () => {
+it('has types that allow either form, but no mixture', async () => {
   expectTypeOf<OpenNodeOptions['id']>().toEqualTypeOf<string>();
   expectTypeOf<Parameters<typeof openNode>[0]>().toEqualTypeOf<OpenNodeOptions>();
   // @ts-expect-error The token and the peers are missing.
-  void (() => openNode({ id: 'n1', dataDir: 'data' }));
+  const incomplete = openNode({ id: 'n1', dataDir: newDirectory() });
+  await expect(incomplete).rejects.toMatchObject({ name: 'InvalidOptionsError' });
   // @ts-expect-error A standalone node joins nothing.
   void (() => openNode({ dataDir: 'data', joinExisting: true }));
 });

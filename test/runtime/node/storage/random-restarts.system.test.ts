@@ -146,6 +146,7 @@ async function runOnce(random: SeededRandom, disk: MemoryDisk, possible: readonl
 
 describe('a storage that is interrupted repeatedly', () => {
   it.each([1, 2, 3, 4])('has exactly the acknowledged content after each restart: part %i', async (part) => {
+    let longestLog = 0;
     for (let seed = part * 1000; seed < part * 1000 + 50; seed += 1) {
       const random = new SeededRandom(seed, 'lives');
       let disk = new MemoryDisk('/data');
@@ -157,8 +158,12 @@ describe('a storage that is interrupted repeatedly', () => {
         } catch (cause) {
           throw new Error(`Seed ${seed}, run ${run}`, { cause });
         }
+        longestLog = Math.max(longestLog, ...possible.map(({ log }) => log.length));
         disk = drawNextDisk(random, disk);
       }
     }
+
+    // `runOnce` compares nothing if the process ends while it opens the storage.
+    expect(longestLog).toBeGreaterThan(12);
   });
 });

@@ -66,8 +66,10 @@ describe('a snapshot that has replaced the log', () => {
       if (!(refusal instanceof DamagedStorageError)) expect.fail(`bit ${bit} gives ${refusal}`);
       const { path, offset, expected, actual } = refusal;
       const isPlaced = path.endsWith(name) && offset <= bit / 8 && expected !== actual && actual !== '';
-      if (!isPlaced || openCount !== 0)
-        expect.fail(`bit ${bit}: ${refusal.message}, ${openCount} files open`);
+      expect({ isPlaced, openCount }, `bit ${bit}: ${refusal.message}`).toEqual({
+        isPlaced: true,
+        openCount: 0,
+      });
       if (bit % 1999 === 0) expect(left).toEqual(damaged);
     }
   });

@@ -41,8 +41,8 @@ describe('the term and the vote', () => {
     for (let bit = 0; bit < whole.length * 8; bit += bit % (8 * SLOT_BYTES) < 8 * 80 ? 1 : 13) {
       const { image, files } = await recover(withFile(after, VOTE_FILE, flipped(whole, bit)));
 
-      if (voteOf(image) !== 'n2 in 5') expect.fail(`bit ${bit} gives ${voteOf(image)}`);
-      if (!bytesOf(files).equals(whole)) expect.fail(`bit ${bit} was not repaired`);
+      expect(voteOf(image), `bit ${bit}`).toBe('n2 in 5');
+      expect(bytesOf(files).equals(whole), `bit ${bit} is repaired`).toBe(true);
     }
   });
 

@@ -65,7 +65,10 @@ describe('npm’s etcd3', () => {
     const { certFile, keyFile } = certificateDirectory(authority);
     const { server } = await serve({ tls: { certFile, keyFile } });
 
-    await etcdClient(server.address, { ca: authority.cert }).put('greeting').value('hello');
+    const client = etcdClient(server.address, { ca: authority.cert });
+    await client.put('greeting').value('hello');
+
+    expect(await client.get('greeting').string()).toBe('hello');
   });
 });
 

@@ -164,10 +164,11 @@ describe('frames', () => {
     const stream = framesOf([append(n1, 2, 100)]);
     const commandsOf = (pieces: readonly Uint8Array[]) =>
       readAll(pieces).messages.flatMap((message) => (message as ReturnType<typeof append>).entries);
-    for (const entry of commandsOf([stream])) expect(entry.command.buffer).toBe(stream.buffer);
-    for (const entry of commandsOf(cut(stream, [50]))) {
-      expect(entry.command.buffer.byteLength).toBe(stream.length - 4);
-    }
+    const [whole, joined] = [commandsOf([stream]), commandsOf(cut(stream, [50]))];
+
+    expect([whole.length, joined.length]).toEqual([2, 2]);
+    for (const entry of whole) expect(entry.command.buffer).toBe(stream.buffer);
+    for (const entry of joined) expect(entry.command.buffer.byteLength).toBe(stream.length - 4);
   });
 
   it('for several servers share the encoding of a message that goes to all of them', () => {

@@ -68,7 +68,7 @@ describe('a peer that is known by name', () => {
 
     const { seen } = await connectByName(second.transport.address.port, lookup);
 
-    await seen.sees(n2);
+    await expect.poll(() => seen.reachable.get(n2)).toBe(true);
   });
 
   it('is reached at its previous address while the lookup hangs', async () => {
@@ -83,7 +83,7 @@ describe('a peer that is known by name', () => {
 
     await serve({ id: n2, port });
 
-    await seen.sees(n2);
+    await expect.poll(() => seen.reachable.get(n2)).toBe(true);
   });
 
   it('is not reached if it has no address, and the log has the reason and the duration', async () => {

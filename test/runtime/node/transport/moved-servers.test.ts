@@ -14,7 +14,7 @@ describe('a server that has moved', () => {
     first.transport.setPeers([{ id: n2, address: hostAndPort(nowhere) }]);
     await seen.sees(n2, false);
 
-    await seen.sees(n2);
+    await expect.poll(() => seen.reachable.get(n2)).toBe(true);
   });
 
   it('is found at a seed, and wrong guesses are not reported as problems', async () => {
@@ -61,7 +61,7 @@ describe('a server that has moved', () => {
     ]);
     await serve({ id: n2, peers, port });
 
-    await seen.sees(n2);
+    await expect.poll(() => seen.reachable.get(n2)).toBe(true);
   });
 
   it('is no longer dialled at its old address, and an invalid address is reported', async () => {

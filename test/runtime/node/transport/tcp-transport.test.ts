@@ -152,6 +152,7 @@ describe('a server that accepts a connection', () => {
     next.write(Buffer.concat([hello, frameOf(vote(n2, 2))]));
 
     await Promise.all([oldClosed, listener.received(2)]);
+    expect(listener.messages).toEqual([vote(n2, 1), vote(n2, 2)]);
     next.destroy();
   });
 });
@@ -231,7 +232,7 @@ describe('a silent peer', () => {
     const limits = { probeMs: 10, silenceMs: 40 };
     const first = await serve({ id: n1, peers: new Map([[n2, silent]]), limits }, seen);
     await seen.sees(n2);
-    await first.problem('silentPeer');
+    expect(await first.problem('silentPeer')).toMatchObject({ peer: n2 });
     await seen.sees(n2, false);
   });
 });
@@ -250,7 +251,7 @@ describe('a restarted server', () => {
 
     await serve({ id: n2, peers: new Map([[n1, first.transport.address]]), port });
 
-    await seen.sees(n2);
+    await expect.poll(() => seen.reachable.get(n2)).toBe(true);
   });
 });
 

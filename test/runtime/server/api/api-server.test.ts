@@ -214,10 +214,9 @@ describe('shutdown', () => {
     await once(session, 'connect');
     await page('/version');
 
-    const ended = once(session, 'close');
     await served.server.close(60_000);
 
-    await ended;
+    await expect.poll(() => session.destroyed).toBe(true);
   });
 });
 

@@ -17,9 +17,9 @@ function connectTo(url: string): Socket {
 }
 
 /** A server that closes the connection before it has read everything causes a reset. */
-function disconnectionOf(socket: Socket): Promise<unknown> {
+async function expectDisconnection(socket: Socket): Promise<void> {
   socket.resume().on('error', () => {});
-  return new Promise((resolve) => socket.once('close', resolve));
+  await expect.poll(() => socket.closed).toBe(true);
 }
 
 it('an HTTP/2 client that does not answer a PING is disconnected, and its calls end', async () => {
@@ -29,7 +29,7 @@ it('an HTTP/2 client that does not answer a PING is disconnected, and its calls 
   // Simulates a client whose machine is gone: the kernel still accepts data, but nothing answers.
   socket.write(http2Start);
 
-  await disconnectionOf(socket);
+  await expectDisconnection(socket);
 });
 
 it('an idle HTTP/2 client gets PINGs repeatedly, and stays connected', async () => {
@@ -50,7 +50,7 @@ it.each([
 
   client.write(text);
 
-  await disconnectionOf(client);
+  await expectDisconnection(client);
 });
 
 it('an HTTP/1.1 client that stops in the middle of its second request is disconnected', async () => {
@@ -61,7 +61,7 @@ it('an HTTP/1.1 client that stops in the middle of its second request is disconn
   client.write('GET / HT');
   (await accepted).setTimeout(30);
 
-  await disconnectionOf(client);
+  await expectDisconnection(client);
 });
 
 it('an idle HTTP/1.1 client stays connected for its next request', async () => {
@@ -96,7 +96,7 @@ it('an HTTP/1.1 client that does not read its response is disconnected', async (
 
   (await accepted).setTimeout(30);
 
-  await once(await accepted, 'close');
+  await expect.poll(async () => (await accepted).closed).toBe(true);
 });
 
 /**

@@ -110,7 +110,7 @@ describe('a compiled chart', () => {
 
     for (let walk = 0; walk < 20; walk += 1) {
       const choices = Array.from({ length: 12 }, () => random.next());
-      walkBoth({ ...both, events }, choices);
+      expect(() => walkBoth({ ...both, events }, choices)).not.toThrow();
     }
   });
 

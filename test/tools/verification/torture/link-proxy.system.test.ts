@@ -25,12 +25,12 @@ class Endpoint {
   }
 
   /** Resolves when the endpoint has received exactly this text. */
-  receives(text: string): Promise<true> {
-    return eventually(`"${text}" arrives`, () => this.received === text);
+  async receives(text: string): Promise<void> {
+    await expect.poll(() => this.received).toBe(text);
   }
 
-  isClosed(): Promise<true> {
-    return eventually('the connection is closed', () => this.socket.closed);
+  async isClosed(): Promise<void> {
+    await expect.poll(() => this.socket.closed).toBe(true);
   }
 }
 

@@ -1,4 +1,4 @@
-/** The compiler checks this file: it fails if a line below `@ts-expect-error` compiles. */
+/** Only the compiler checks this file: it fails if a line below `@ts-expect-error` compiles. */
 
 import { expectTypeOf, it } from 'vitest';
 import { z } from 'zod';

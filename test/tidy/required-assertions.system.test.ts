@@ -1,0 +1,54 @@
+/** With vitest.config.ts, a test that checks nothing fails. */
+
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+import { ACCEPTED_FAILURES } from '../../tools/verification/verify/differences/accepted-failures.ts';
+import { newDirectory } from '../setup/new-directory.ts';
+
+const repository = join(import.meta.dirname, '../..');
+
+/** Runs `body` as the only test of a checkout that has links to `folders`. */
+function run(path: string, body: string, folders: readonly string[], accepted?: string) {
+  const cwd = newDirectory();
+  const write = (file: string, text: string) => {
+    mkdirSync(dirname(join(cwd, file)), { recursive: true });
+    writeFileSync(join(cwd, file), text);
+  };
+  write(path, `import { expect, it } from 'vitest';\nit('works', () => { ${body} });`);
+  if (accepted !== undefined) write(ACCEPTED_FAILURES, `${path}: works\n    ${accepted}\n`);
+  cpSync(join(repository, 'vitest.config.ts'), join(cwd, 'vitest.config.ts'));
+  for (const name of ['node_modules', 'tools', ...folders])
+    symlinkSync(join(repository, name), join(cwd, name));
+  const words = ['node_modules/vitest/vitest.mjs', 'run', '--reporter=dot', path];
+  return spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+}
+
+const PAPER_TEST = 'test/spec/paper/empty.test.ts';
+const emptyLoop = 'for (const one of []) expect(one).toBe(1);';
+
+// In test/runtime, a setup file calls `expect` after each test.
+it.each(['test/runtime/empty.test.ts', PAPER_TEST])('a test that reaches no `expect` fails: %s', (path) => {
+  const { status, stderr } = run(path, emptyLoop, ['test/setup']);
+
+  expect(stderr).toContain('expected any number of assertion, but got none');
+  expect(status).toBe(1);
+});
+
+it('an accepted failure of a protocol test may come before its first `expect`', () => {
+  const { status, stderr } = run(
+    PAPER_TEST,
+    "throw new Error('no leader');",
+    ['test/setup'],
+    'Error: no leader',
+  );
+
+  expect(status, stderr).toBe(0);
+});
+
+it('a project from the Raft template may have tests without `expect`', () => {
+  const { status, stderr } = run(PAPER_TEST, emptyLoop, []);
+
+  expect(status, stderr).toBe(0);
+});

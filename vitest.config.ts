@@ -109,8 +109,7 @@ class LongFilesFirst extends BaseSequencer {
 }
 
 /** `tsc -b` writes no code for the page, and the others import TypeScript while they run. */
-const onlyAsSource =
-  /^tools\/(inspect\/page|generate|verification\/(bugs|mutate|verify)|kit\/(?!checker)\w+)\//;
+const onlyAsSource = /^tools\/(inspect\/page|generate|verification\/(bugs|verify)|kit\/(?!checker)\w+)\//;
 
 /**
  * With `--mode compiled`, tests import what `tsc -b` has written to dist/, as users do. From the sources,
@@ -161,7 +160,7 @@ export default defineConfig(({ mode }) => ({
     env: {
       // Each process would read these certificates when it starts. The tests bring their own.
       NODE_EXTRA_CA_CERTS: '',
-      // For the one test that needs the npm registry.
+      // For the tests that need the npm registry.
       MACHINE_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '',
       // The compiler and esbuild, which are written in Go, collect less often, too.
       GOGC: '400',

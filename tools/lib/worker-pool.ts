@@ -6,8 +6,6 @@ export interface PoolOptions<Result> {
   readonly workers: number;
   /** Forks a program that calls `serveTasks`. */
   readonly startWorker: () => ChildProcess;
-  /** A worker is replaced after this many tasks. By default it is never replaced. */
-  readonly maxTasksPerWorker?: number;
   /** Called in the order of completion. `done` is the number of results so far. */
   readonly onResult?: (done: number, result: Result, taskIndex: number) => void;
 }
@@ -18,7 +16,7 @@ export interface PoolOptions<Result> {
  */
 export async function runTasks<Result>(
   tasks: readonly object[],
-  { workers, startWorker, maxTasksPerWorker = Number.POSITIVE_INFINITY, onResult }: PoolOptions<Result>,
+  { workers, startWorker, onResult }: PoolOptions<Result>,
 ): Promise<readonly Result[]> {
   const results: Result[] = [];
   let started = 0;
@@ -29,7 +27,7 @@ export async function runTasks<Result>(
   async function runWorker(): Promise<void> {
     const worker = startWorker();
     try {
-      for (let count = 0; count < maxTasksPerWorker && hasTasksLeft(); count++) {
+      while (hasTasksLeft()) {
         const index = started++;
         const result = await send<Result>(worker, tasks[index] as object);
         results[index] = result;
@@ -44,11 +42,7 @@ export async function runTasks<Result>(
     }
   }
 
-  await Promise.all(
-    Array.from({ length: workers }, async () => {
-      while (hasTasksLeft()) await runWorker();
-    }),
-  );
+  await Promise.all(Array.from({ length: Math.min(workers, tasks.length) }, runWorker));
   return results;
 }
 

@@ -3,11 +3,12 @@
 import { actorBugs } from './actor-bugs.ts';
 import { candidacyBugs } from './candidacy-bugs.ts';
 import { clientBugs } from './client-bugs.ts';
+import { clusterBugs } from './cluster-bugs.ts';
 import { deployBugs } from './deploy-bugs.ts';
 import { electionBugs } from './election-bugs.ts';
 import { historyBugs } from './history-bugs.ts';
 import { hostBugs } from './host-bugs.ts';
-import type { KnownBug } from './known-bug.ts';
+import type { KnownBug, Simulation, SimulatorMode } from './known-bug.ts';
 import { leaseBugs } from './lease-bugs.ts';
 import { membershipBugs } from './membership-bugs.ts';
 import { promiseBugs } from './promise-bugs.ts';
@@ -16,10 +17,9 @@ import { restoreBugs } from './restore-bugs.ts';
 import { slowBugs } from './slow-bugs.ts';
 import { snapshotBugs } from './snapshot-bugs.ts';
 import { storageBugs } from './storage-bugs.ts';
-import { unlistedBugs } from './unlisted-bugs.ts';
 
 /**
- * The bugs with an id such as B01, from the list of bugs of real implementations.
+ * Bugs that real implementations of Raft have had.
  * `test/tools/verification/mutate/found-bugs.system.test.ts` checks that each is found.
  */
 export const namedBugs: readonly KnownBug[] = [
@@ -33,56 +33,29 @@ export const namedBugs: readonly KnownBug[] = [
   ...storageBugs,
 ];
 
-/** The bugs that the simulator must detect, keyed by the name that `--inject-bug` takes. */
-export const injectableBugs: ReadonlyMap<string, KnownBug> = new Map(
-  [...namedBugs, ...unlistedBugs].flatMap((bug) =>
-    bug.injectAs === undefined ? [] : [[bug.injectAs, bug] as const],
-  ),
-);
-
-/** The bugs that the simulator must detect with `--groups` or `--tables`, keyed by id. */
-export const injectableHostBugs: ReadonlyMap<string, KnownBug> = new Map(
-  [...hostBugs, ...promiseBugs].map((bug) => [bug.id, bug]),
-);
-
-/** The bugs that the simulator must detect with `--deploys`, keyed by id. */
-export const injectableDeployBugs: ReadonlyMap<string, KnownBug> = new Map(
-  deployBugs.map((bug) => [bug.id, bug]),
-);
-
-/** The bugs that the simulator must detect with `--restore`, keyed by id. */
-export const injectableRestoreBugs = new Map(restoreBugs.map((bug) => [bug.id, bug]));
-
-/** The bugs that the simulator must detect with `--histories`, keyed by id. */
-export const injectableHistoryBugs = new Map(historyBugs.map((bug) => [bug.id, bug]));
-
-/** The bugs that the simulator must detect with `--slow`, keyed by id. */
-export const injectableSlowBugs = new Map(slowBugs.map((bug) => [bug.id, bug]));
-
-/** The bugs that the simulator must detect with `--actors`, keyed by id. */
-export const injectableActorBugs = new Map(actorBugs.map((bug) => [bug.id, bug]));
-
-export const allInjectableBugs = new Map([
-  ...injectableBugs,
-  ...injectableHostBugs,
-  ...injectableDeployBugs,
-  ...injectableRestoreBugs,
-  ...injectableHistoryBugs,
-  ...injectableSlowBugs,
-  ...injectableActorBugs,
-]);
-
-/** Numbered bugs that cannot be injected into this implementation. */
-export const inexpressibleBugs: readonly Pick<KnownBug, 'id' | 'why'>[] = [
-  { id: 'B46', why: 'A leader that cannot read its log stops, so no rule runs without the entry.' },
-  {
-    id: 'B55',
-    why: 'A server that has lost its disk must join as a new member; it is refused under its old name.',
-  },
-  {
-    id: 'B83',
-    why: 'Sessions are a part of the state machine, not of the protocol; test/runtime/raft/sessions checks their snapshots.',
-  },
-  { id: 'B92', why: 'Check quorum and leader stickiness cannot be switched off, so every lease has them.' },
-  { id: 'B104', why: 'The applied index is not stored, so it cannot be written separately from the data.' },
+export const allBugs: readonly KnownBug[] = [
+  ...namedBugs,
+  ...clusterBugs,
+  ...hostBugs,
+  ...promiseBugs,
+  ...deployBugs,
+  ...restoreBugs,
+  ...historyBugs,
+  ...slowBugs,
+  ...actorBugs,
 ];
+
+type SimulatedBug = KnownBug & { readonly simulation: Simulation };
+
+/** The bugs that the simulator must detect. */
+export const simulatedBugs = allBugs.filter((bug): bug is SimulatedBug => bug.simulation !== undefined);
+
+export function simulatedBug(id: string): SimulatedBug {
+  const found = simulatedBugs.find((bug) => bug.id === id);
+  if (found !== undefined) return found;
+  throw new Error(`--inject-bug has no bug "${id}". Choose one from the list below.`);
+}
+
+/** The bugs that the simulator must detect in one mode, by id. */
+export const bugsOfMode = (mode: SimulatorMode): ReadonlyMap<string, SimulatedBug> =>
+  new Map(simulatedBugs.filter(({ simulation }) => simulation.mode === mode).map((bug) => [bug.id, bug]));

@@ -1,6 +1,6 @@
-/** B11 to B18: candidates, voters and leadership transfers. */
+/** Bugs in candidates, voters and leadership transfers. */
 
-import type { KnownBug } from './known-bug.ts';
+import { type KnownBug, ONLY_DISRUPTS } from './known-bug.ts';
 
 const follower = 'spec/machines/follower.ts';
 const leader = 'spec/machines/leader.ts';
@@ -8,7 +8,7 @@ const configurations = 'spec/rules/configurations.ts';
 
 export const candidacyBugs: readonly KnownBug[] = [
   {
-    id: 'B11a',
+    id: 'non-voter-campaigns-on-timeout',
     name: 'a server that is not a voter starts an election after a timeout',
     why: 'A learner or a removed server can become the leader.',
     path: follower,
@@ -16,15 +16,17 @@ export const candidacyBugs: readonly KnownBug[] = [
     to: "'diskHasRoom'",
   },
   {
-    id: 'B11b',
+    id: 'non-voter-campaigns-on-transfer',
     name: 'a server that is not a voter starts an election on TimeoutNow',
     why: 'Each of the three ways into an election needs this check.',
+    hiddenFromSearch:
+      'The runs do not reach it: a leader sends TimeoutNow only to a voter that has its whole log.',
     path: follower,
     from: "and(['termIsCurrent', 'isVoter', 'diskHasRoom', 'holdsLeadersLog'])",
     to: "and(['termIsCurrent', 'diskHasRoom', 'holdsLeadersLog'])",
   },
   {
-    id: 'B11c',
+    id: 'non-voter-campaigns-on-request',
     name: 'a server that is not a voter starts an election when an operator asks for it',
     why: 'Each of the three ways into an election needs this check.',
     path: follower,
@@ -32,7 +34,7 @@ export const candidacyBugs: readonly KnownBug[] = [
     to: "'diskHasRoom'",
   },
   {
-    id: 'B12',
+    id: 'learner-refuses-to-vote',
     name: 'a learner refuses to vote',
     why: 'It may already be a voter without knowing it, and its vote may be needed to elect a leader.',
     path: follower,
@@ -40,7 +42,7 @@ export const candidacyBugs: readonly KnownBug[] = [
     to: "and(['termIsCurrent', 'voteIsFree', 'logIsUpToDate', 'isVoter'])",
   },
   {
-    id: 'B14',
+    id: 'configuration-waits-for-commit',
     name: 'a configuration takes effect only when it is committed',
     why: 'The majority that elects a leader and the one that commits entries can be disjoint.',
     changes: [
@@ -80,15 +82,16 @@ export const candidacyBugs: readonly KnownBug[] = [
     ],
   },
   {
-    id: 'B17a',
+    id: 'transfer-without-whole-log',
     name: 'the target of a transfer starts an election without the whole log of the leader',
     why: 'It cannot win. The term increases, and the cluster has no leader meanwhile.',
+    hiddenFromSearch: ONLY_DISRUPTS,
     path: follower,
     from: "and(['termIsCurrent', 'isVoter', 'diskHasRoom', 'holdsLeadersLog'])",
     to: "and(['termIsCurrent', 'isVoter', 'diskHasRoom'])",
   },
   {
-    id: 'B17b',
+    id: 'leader-obeys-timeout-now',
     name: 'a leader starts an election on TimeoutNow',
     why: 'A delayed message from an old leader deposes the current one.',
     path: leader,
@@ -98,9 +101,10 @@ export const candidacyBugs: readonly KnownBug[] = [
 `,
   },
   {
-    id: 'B18',
+    id: 'proposals-during-transfer',
     name: 'a leader accepts proposals during a leadership transfer',
     why: 'The target never has the whole log, so the transfer does not complete.',
+    hiddenFromSearch: 'The transfer does not complete, but the old leader keeps leading.',
     path: leader,
     from: "            ClientProposal: { actions: 'refuseWhileTransferring' },\n",
     to: '',

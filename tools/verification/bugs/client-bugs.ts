@@ -1,4 +1,4 @@
-/** B85 to B98: responses to clients. */
+/** Bugs in responses to clients. */
 
 import type { KnownBug } from './known-bug.ts';
 
@@ -7,7 +7,7 @@ const leader = 'spec/machines/leader.ts';
 
 export const clientBugs: readonly KnownBug[] = [
   {
-    id: 'B85',
+    id: 'read-before-own-commit',
     name: 'a read is answered before the leader has committed an entry of its term',
     why: 'The leader does not know yet which entries earlier leaders have committed.',
     path: reads,
@@ -15,7 +15,7 @@ export const clientBugs: readonly KnownBug[] = [
     to: 'Math.min(state.commitIndex, noopIndex + state.commitIndex) as LogIndex',
   },
   {
-    id: 'B87',
+    id: 'read-without-quorum',
     name: 'a leader answers reads without confirming its leadership',
     why: 'Another leader may have committed newer entries.',
     path: reads,
@@ -23,7 +23,7 @@ export const clientBugs: readonly KnownBug[] = [
     to: '    if (read.round > confirmed + 1 && !leaseCovers(state, read, confirmed)) break;\n',
   },
   {
-    id: 'B95',
+    id: 'reads-outlive-leadership',
     name: 'a leader that steps down drops its reads without an answer',
     why: 'The client waits for ever.',
     path: leader,
@@ -31,10 +31,10 @@ export const clientBugs: readonly KnownBug[] = [
     to: "'resetLeaderState'",
   },
   {
-    id: 'B98',
-    injectAs: 'proposals-outlive-leadership',
+    id: 'proposals-outlive-leadership',
     name: 'a leader that steps down drops its proposals without an answer',
     why: 'The client waits for ever.',
+    simulation: { mode: 'cluster', firstSeed: 8 },
     path: leader,
     from: "'announceFinalCommit', 'abandonProposals', 'abandonChange',",
     to: "'announceFinalCommit', 'abandonChange',",

@@ -30,6 +30,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'predecessor-not-checked',
     name: 'a change is applied after any command',
     why: 'It overwrites a state that its function has not seen.',
+    simulation: { mode: 'deploys', check: 'wrong state', firstSeed: 7 },
     path: store,
     from: '!isSameCommand(previous, this.progress) ||',
     to: '',
@@ -38,6 +39,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'count-rewinds',
     name: 'a change is identified by its term and its position in the chain',
     why: 'After a refused proposal, two changes have the same id, and a third follows the wrong one.',
+    simulation: { mode: 'deploys', check: 'wrong state', firstSeed: 128 },
     path: evaluator,
     from: 'Math.max(this.#count, previous.count) + 1',
     to: 'previous.count + 1',
@@ -46,6 +48,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'refusal-skips-log',
     name: 'the leader responds with a refusal at once',
     why: 'The refusal rests on pending changes, which may never be committed.',
+    simulation: { mode: 'deploys', check: 'I15', firstSeed: 1 },
     changes: [
       ...earlyResponses,
       {
@@ -59,6 +62,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'duplicate-gets-pending-result',
     name: 'the leader responds to a duplicate with the result of the pending change',
     why: 'That change may never be committed.',
+    simulation: { mode: 'deploys', check: 'I15', firstSeed: 10 },
     changes: [
       ...earlyResponses,
       {
@@ -78,6 +82,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'no-op-is-cached',
     name: 'a session caches the result of a change that did not apply',
     why: 'The call is never applied, and never gets another result.',
+    simulation: { mode: 'deploys', check: 'L2', firstSeed: 199 },
     path: sessions,
     from: ' && returned !== this.noOp',
     to: '',
@@ -86,6 +91,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'dropped-change-advances',
     name: 'a change whose session has expired still becomes the last command',
     why: 'Its successors are applied, although they have read its writes.',
+    simulation: { mode: 'deploys', check: 'wrong state', firstSeed: 3 },
     changes: [
       {
         path: sessions,
@@ -109,6 +115,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'logged-call-keeps-id',
     name: 'a logged call does not become the last command',
     why: 'The first change is applied after a call that its function has not seen.',
+    simulation: { mode: 'deploys', check: 'wrong state', firstSeed: 7 },
     path: store,
     from: '{ nowMs, term: 0, count: last.count + 1, digest: digestOf(last.digest, effect) }',
     to: '{ ...last, nowMs }',
@@ -117,6 +124,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'version-not-compared',
     name: 'a change is applied at any machine version',
     why: 'It writes the old format after the version has risen.',
+    simulation: { mode: 'deploys', check: 'wrong predecessor', firstSeed: 1 },
     path: store,
     from: ' || version !== this.#dependencies.version()',
     to: '',
@@ -125,6 +133,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'retry-not-recorded',
     name: 'a leader runs a retried call without recording that',
     why: 'A command that stalls its leader goes from leader to leader.',
+    simulation: { mode: 'deploys', check: 'stalls', firstSeed: 12 },
     path: evaluator,
     from: 'lostRuns === 0 || callId === undefined',
     to: 'true',
@@ -133,6 +142,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'new-cluster-logs-calls',
     name: 'a founder that is down keeps a new cluster at the version that logs calls',
     why: 'Members with different programs replay a call differently.',
+    simulation: { mode: 'deploys', check: 'replay', firstSeed: 30 },
     changes: [
       { path: versions, from: 'if (isNewCluster([this.#own, ...all]))', to: 'if (false)' },
       { path: versions, from: 'if (oldest >= WITH_CHANGES && silent', to: 'if (false && silent' },

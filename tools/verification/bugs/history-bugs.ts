@@ -7,6 +7,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'stranger-is-admitted',
     name: 'the ids of histories are not compared',
     why: 'A member of another history tells healthy members that they have lost their disks.',
+    simulation: { mode: 'histories', check: 'stopped', firstSeed: 1 },
     changes: [
       {
         path: 'spec/rules/cards.ts',
@@ -25,6 +26,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'founds-beside-restored',
     name: 'members with empty directories found a cluster although they have met a restored one',
     why: 'They serve an empty store in the place of the backup.',
+    simulation: { mode: 'histories', check: 'token', firstSeed: 1 },
     changes: [
       {
         path: 'spec/rules/admission.ts',
@@ -42,6 +44,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'founds-beside-member',
     name: 'members with empty directories found a cluster although they have met one with data',
     why: 'Two clusters take writes.',
+    simulation: { mode: 'histories', check: 'second cluster', firstSeed: 1 },
     path: 'spec/rules/admission.ts',
     from: '(state.isBlank || !isSuccessor(peer))',
     to: 'isSuccessor(peer)',
@@ -50,6 +53,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'forced-beside-sibling',
     name: 'a server is forced although it has met one that was forced from the same data',
     why: 'With the option in shared settings, each member becomes a cluster.',
+    simulation: { mode: 'histories', check: 'second cluster', firstSeed: 1 },
     path: 'spec/rules/admission.ts',
     from: "if (peer.history?.origin !== 'forced') return false;",
     to: 'if (peer.name !== null) return false;',
@@ -58,6 +62,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'backup-compares-only-indexes',
     name: 'a backup replaces any file with a lower log index',
     why: 'A cluster that lacks the data overwrites the last good backup.',
+    simulation: { mode: 'histories', check: 'backup', firstSeed: 1 },
     path: 'runtime/node/backup/lineage.ts',
     from: 'isSameHistory = id === (now.history?.id ?? NO_ID)',
     to: 'isSameHistory = true',
@@ -66,6 +71,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'client-goes-back',
     name: 'a client uses any member that has a leader',
     why: 'Its acknowledged writes vanish, and its fencing token falls.',
+    simulation: { mode: 'histories', check: 'token', firstSeed: 1 },
     path: 'runtime/node/clients/followed-history.ts',
     from: 'const reason = this.#reasonToStay(used, greeting);',
     to: "const reason = greeting.role === 'leaderless' ? '' : null;",

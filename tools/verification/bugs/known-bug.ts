@@ -2,17 +2,41 @@
  * A bug, defined as exact text replacements in the sources. Injection fails if the text is no longer there.
  */
 
-interface NamedBug {
-  /**
-   * The number in the list of bugs of real implementations, followed by a letter if the bug can be injected
-   * in several ways. A bug that is not in the list has a name instead.
-   */
-  readonly id: string;
-  /** The name for `npm run simulate -- --inject-bug`, if the simulator is tested with this bug. */
-  readonly injectAs?: string;
-  readonly name: string;
-  readonly why: string;
+/** The flag of `npm run simulate` that a bug needs. `cluster` is the default, which has no flag. */
+export type SimulatorMode = 'cluster' | 'tables' | 'deploys' | 'restore' | 'histories' | 'slow' | 'actors';
+
+export interface Simulation {
+  readonly mode: SimulatorMode;
+  /** The id of the check that must fail. In the mode `cluster`, any check may. */
+  readonly check?: string;
+  /** A seed that finds the bug in its test. If it no longer does, the next ones are tried. */
+  readonly firstSeed: number;
 }
+
+interface BugRecord {
+  /** The name in reports, and for `npm run simulate -- --inject-bug`. */
+  readonly id: string;
+  /** What the code does wrong. */
+  readonly name: string;
+  /** The harm that follows. */
+  readonly why: string;
+  /** How the simulator finds the bug. Without it, `--inject-bug` does not offer the bug. */
+  readonly simulation?: Simulation;
+  /** Within which bounds the explorer finds the bug, and what it reports. */
+  readonly exploration?: {
+    readonly bounds: 'replacement' | 'newcomer' | 'twoChanges';
+    readonly violation: RegExp;
+  };
+  /** The protocol tests cannot see the bug, because it is in the runtime or concerns timing. */
+  readonly needsSimulator?: true;
+  /** Why the search of `npm run verify` cannot detect the bug. */
+  readonly hiddenFromSearch?: string;
+}
+
+export const ONLY_DISRUPTS =
+  'It only causes needless elections. The search checks whether the cluster recovers, not when.';
+export const NEEDS_LASTING_FAULT =
+  'The cluster stalls only while a link or a disk fails. The liveness check has no such faults.';
 
 export interface Replacement {
   readonly path: string;
@@ -21,7 +45,7 @@ export interface Replacement {
   readonly to: string;
 }
 
-export type KnownBug = NamedBug & (Replacement | { readonly changes: readonly Replacement[] });
+export type KnownBug = BugRecord & (Replacement | { readonly changes: readonly Replacement[] });
 
 export const changesOf = (bug: KnownBug): readonly Replacement[] => ('changes' in bug ? bug.changes : [bug]);
 
@@ -36,7 +60,7 @@ export function textsWith(bug: KnownBug, read: (path: string) => string): Readon
 }
 
 /** Matches the text regardless of line breaks, because the formatter may move them. */
-export function asPattern(from: string): RegExp {
+function asPattern(from: string): RegExp {
   const [, start = '', code = '', end = ''] = /^(\s*)(.*?)(\s*)$/s.exec(from) ?? [];
   const words = code.split(/\s+/).map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`${start}${words.join('\\s+')}${end}`, 'g');

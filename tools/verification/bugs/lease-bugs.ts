@@ -1,4 +1,4 @@
-/** B89 and B90: leaders that rely on a lease after their followers have become free to vote. */
+/** Bugs that let a leader rely on its lease after its followers have become free to vote. */
 
 import type { KnownBug } from './known-bug.ts';
 
@@ -8,7 +8,7 @@ const follower = 'spec/machines/follower.ts';
 
 export const leaseBugs: readonly KnownBug[] = [
   {
-    id: 'B89a',
+    id: 'lease-not-checked-on-read',
     name: 'the lease is not checked when a read arrives',
     why: 'A leader that was suspended answers reads after its lease has expired.',
     path: leases,
@@ -16,10 +16,10 @@ export const leaseBugs: readonly KnownBug[] = [
     to: 'confirmedRound === readRound && leaseLengthMs(leaseLimits) > 0',
   },
   {
-    id: 'B89b',
-    injectAs: 'lease-counts-from-the-answer',
+    id: 'lease-counts-from-the-answer',
     name: 'a lease starts after its heartbeats were sent',
     why: 'The promise of a follower starts when it receives the heartbeat, not when the leader gets the response.',
+    simulation: { mode: 'cluster', firstSeed: 20 },
     path: reads,
     from: '  const { token, count, atMs = null } = event;\n',
     to: `  const { token, count, atMs = null } = event;
@@ -27,7 +27,7 @@ export const leaseBugs: readonly KnownBug[] = [
 `,
   },
   {
-    id: 'B89c',
+    id: 'lease-without-drift-margin',
     name: 'a lease lasts a whole election timeout, without a margin for clock drift',
     why: 'With a fast clock, a follower is free to vote before the lease ends on a slow clock.',
     path: leases,
@@ -35,7 +35,7 @@ export const leaseBugs: readonly KnownBug[] = [
     to: 'minimumElectionTimeoutMs * (clockDrift >= 0 ? 1 : 0)',
   },
   {
-    id: 'B89d',
+    id: 'restart-forgets-lease',
     name: 'a server votes immediately after its start',
     why: 'It has forgotten its promise, but the leader still relies on it.',
     path: 'spec/boot.ts',
@@ -43,7 +43,7 @@ export const leaseBugs: readonly KnownBug[] = [
     to: '    mayHaveGrantedLease: false,',
   },
   {
-    id: 'B89e',
+    id: 'newer-term-ends-lease',
     name: 'a promise to a leader ends with its term',
     why: 'A delayed message with a newer term frees the vote for the next candidate.',
     path: follower,
@@ -51,7 +51,7 @@ export const leaseBugs: readonly KnownBug[] = [
     to: '',
   },
   {
-    id: 'B89f',
+    id: 'refused-connection-ends-lease',
     name: 'a refused connection ends a promise',
     why: 'The leader may be alive behind a firewall, and rely on its lease.',
     path: 'spec/rules/takeover.ts',
@@ -59,7 +59,7 @@ export const leaseBugs: readonly KnownBug[] = [
     to: "(leaseWish === 'unknown' || uptimeMs",
   },
   {
-    id: 'B89g',
+    id: 'restart-trusts-stale-lease-wish',
     name: 'a server that has just restarted believes that it owes no lease',
     why: 'The message that says so may be older than a promise that the server has forgotten.',
     path: 'spec/rules/takeover.ts',
@@ -67,10 +67,10 @@ export const leaseBugs: readonly KnownBug[] = [
     to: 'uptimeMs < 0',
   },
   {
-    id: 'B90',
-    injectAs: 'lease-outlives-a-transfer',
+    id: 'lease-outlives-a-transfer',
     name: 'a lease stays valid during a leadership transfer',
     why: 'Followers vote for the target of a transfer although they hear from the leader.',
+    simulation: { mode: 'cluster', firstSeed: 20 },
     path: leases,
     from: '  state.leaseIsRevoked = state.leaseLimits !== null;',
     to: '  state.leaseIsRevoked = false;',

@@ -7,6 +7,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'cut-log-accepted',
     name: 'a log that was cut short is taken for a torn write',
     why: 'The server serves a part of its data, without a word.',
+    simulation: { mode: 'tables', check: 'storage', firstSeed: 1 },
     changes: [
       { path: 'runtime/node/storage/log/log-replay.ts', from: 'bytes.length < segmentBytes', to: 'false' },
       {
@@ -20,6 +21,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'status-ignores-health',
     name: 'the status of hosts reports only those that are unreachable',
     why: 'It says "No problems" while a host cannot serve.',
+    simulation: { mode: 'tables', check: 'status', firstSeed: 1 },
     path: 'runtime/tables/tables-status.ts',
     from: '[...causes, ...symptoms]',
     to: 'causes',
@@ -28,6 +30,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'gaps-fill-quota',
     name: 'the gaps between values count towards the quota',
     why: 'A store whose values are overwritten stays full although it has room.',
+    simulation: { mode: 'tables', check: 'space', firstSeed: 31 },
     changes: [
       {
         path: 'runtime/member/store-quota.ts',
@@ -41,6 +44,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'expired-job-succeeds',
     name: 'a job that ends because its lease has expired counts as done',
     why: 'No server runs it again.',
+    simulation: { mode: 'tables', check: 'job', firstSeed: 1 },
     path: 'runtime/raft/leadership/job-run.ts',
     from: 'if (this.#hasExpired) this.check();',
     to: '',
@@ -49,6 +53,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'hosts-not-invited',
     name: 'a host opens the internal groups only if its own program uses them',
     why: 'A rolling deploy that begins to use a lock or a table waits for ever at its first host.',
+    simulation: { mode: 'tables', check: 'life', firstSeed: 18 },
     path: 'runtime/tables/internal-groups.ts',
     from: '!fits ||',
     to: 'true ||',
@@ -57,6 +62,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'uncommitted-join-trusted',
     name: 'a new host stops asking to join once its own log lists it',
     why: 'If that entry is lost with the leader, the host waits for ever.',
+    simulation: { mode: 'tables', check: 'ready', firstSeed: 1 },
     path: 'runtime/tables/join.ts',
     from: '!directory.isRunning || isSettled()',
     to: 'true',
@@ -65,6 +71,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'ready-without-leader',
     name: 'a host is ready as long as it runs',
     why: 'A rolling deploy goes on although the cluster cannot serve.',
+    simulation: { mode: 'tables', check: 'ready', firstSeed: 1 },
     path: 'runtime/groups/raft-host.ts',
     from: ' && Object.keys(this.healthProblems).length === 0',
     to: '',
@@ -73,6 +80,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'node-ready-without-leader',
     name: 'a node is ready although it knows no leader',
     why: 'A rolling deploy goes on although the cluster cannot serve.',
+    simulation: { mode: 'tables', check: 'ready', firstSeed: 3 },
     path: 'runtime/member/raft-node.ts',
     from: "if (!this.reachesLeader()) return 'noLeader';",
     to: '',
@@ -81,6 +89,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'shortage-remembered',
     name: 'a preallocation that has found no file descriptor is not repeated',
     why: 'The server stops a whole segment later, with a healthy disk.',
+    simulation: { mode: 'tables', check: 'stopped', firstSeed: 1 },
     changes: [
       {
         path: 'runtime/node/storage/log/segment-supply.ts',

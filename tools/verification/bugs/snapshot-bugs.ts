@@ -1,6 +1,6 @@
-/** B30, and B74 to B94: snapshots, and compacted logs. */
+/** Bugs in snapshots and compacted logs. */
 
-import type { KnownBug } from './known-bug.ts';
+import { type KnownBug, ONLY_DISRUPTS } from './known-bug.ts';
 
 const install = 'spec/rules/install-snapshot.ts';
 const sending = 'spec/rules/progress/sending.ts';
@@ -8,7 +8,7 @@ const leader = 'spec/machines/leader.ts';
 
 export const snapshotBugs: readonly KnownBug[] = [
   {
-    id: 'B30',
+    id: 'snapshot-response-not-activity',
     name: 'a response to a piece of a snapshot does not count as activity',
     why: 'A leader steps down while all followers receive snapshots, although they respond.',
     changes: [
@@ -37,10 +37,10 @@ export const snapshotBugs: readonly KnownBug[] = [
     ],
   },
   {
-    id: 'B74',
-    injectAs: 'own-snapshot-installed',
+    id: 'own-snapshot-installed',
     name: "a server writes its own snapshot and a leader's at the same time",
     why: 'One can replace the other before it is complete.',
+    simulation: { mode: 'cluster', firstSeed: 88 },
     changes: [
       {
         path: install,
@@ -60,10 +60,11 @@ export const snapshotBugs: readonly KnownBug[] = [
     ],
   },
   {
-    id: 'B76',
-    injectAs: 'old-snapshot-taken',
+    id: 'old-snapshot-taken',
     name: 'a snapshot is installed although the server has applied newer entries',
     why: 'The newer entries are undone and applied again.',
+    simulation: { mode: 'cluster', firstSeed: 20 },
+    exploration: { bounds: 'newcomer', violation: /^I\d+: / },
     changes: [
       {
         path: install,
@@ -78,10 +79,11 @@ export const snapshotBugs: readonly KnownBug[] = [
     ],
   },
   {
-    id: 'B78',
-    injectAs: 'piece-at-any-offset',
+    id: 'piece-at-any-offset',
     name: 'a piece of a snapshot is accepted at any offset',
     why: 'Pieces that arrive twice or in another order produce a corrupt snapshot.',
+    simulation: { mode: 'cluster', firstSeed: 428 },
+    exploration: { bounds: 'newcomer', violation: /A piece at \d came after/ },
     changes: [
       {
         path: install,
@@ -96,10 +98,10 @@ export const snapshotBugs: readonly KnownBug[] = [
     ],
   },
   {
-    id: 'B79',
-    injectAs: 'snapshot-never-sent',
+    id: 'snapshot-never-sent',
     name: 'a leader does not send a snapshot instead of compacted entries',
     why: 'A follower that needs compacted entries never catches up.',
+    simulation: { mode: 'cluster', firstSeed: 2 },
     path: sending,
     from: `_event: unknown, { logStart }: Leader): boolean {
   return follower.nextIndex <= logStart.index;`,
@@ -107,9 +109,10 @@ export const snapshotBugs: readonly KnownBug[] = [
   return log.length > 0 && follower.nextIndex <= logStart.index;`,
   },
   {
-    id: 'B81',
+    id: 'candidate-ignores-snapshots',
     name: 'a candidate ignores snapshots',
     why: 'It starts one election after the other, although the leader of its term sends a snapshot.',
+    hiddenFromSearch: ONLY_DISRUPTS,
     changes: [
       {
         path: 'spec/machines/candidates.ts',
@@ -126,19 +129,19 @@ export const snapshotBugs: readonly KnownBug[] = [
     ],
   },
   {
-    id: 'B84',
-    injectAs: 'log-replayed-twice-after-snapshot',
+    id: 'log-replayed-twice-after-snapshot',
     name: 'a log that overlaps its snapshot is read as if it began after it',
     why: 'Entries that the snapshot contains are applied again, with wrong indexes.',
+    simulation: { mode: 'cluster', firstSeed: 3 },
     path: 'spec/boot.ts',
     from: 'log.slice(before + 1)',
     to: 'log.slice(before)',
   },
   {
-    id: 'B94',
-    injectAs: 'commit-index-starts-below-snapshot',
+    id: 'commit-index-starts-below-snapshot',
     name: 'a server that starts does not treat its snapshot as committed',
     why: 'A read can return a state that is older than the snapshot.',
+    simulation: { mode: 'cluster', firstSeed: 2 },
     path: 'spec/boot.ts',
     from: '    commitIndex: logStart.index,\n',
     to: '    commitIndex: 0 as LogIndex,\n',

@@ -3,9 +3,9 @@
  * module.
  */
 
-import { Project, ts } from 'ts-morph';
+import { ts } from 'ts-morph';
 
-export { Project, ts };
+export { ts };
 
 /** Replaces the text from `start` up to, but not including, `end`. */
 export interface Edit {
@@ -34,10 +34,6 @@ export class Source {
     return this.text.slice(node.getStart(this.tree), node.getEnd());
   }
 
-  replace(node: ts.Node, text: string): Edit {
-    return { start: node.getStart(this.tree), end: node.getEnd(), text };
-  }
-
   /** Removes an item with its comma. The next item keeps its comment. */
   remove(list: ts.NodeArray<ts.Node>, position: number): Edit {
     const node = list[position] as ts.Node;
@@ -47,19 +43,13 @@ export class Source {
     return { start: node.getFullStart(), end: list.end, text: '' };
   }
 
-  /** Swaps two nodes without their comments. */
-  swap(one: ts.Node, other: ts.Node): readonly Edit[] {
-    return [this.replace(one, this.textOf(other)), this.replace(other, this.textOf(one))];
-  }
-
   with(edits: readonly Edit[]): string {
-    return withEdits(this.text, edits);
+    const backwards = [...edits].sort((one, other) => other.start - one.start);
+    return backwards.reduce(
+      (all, { start, end, text }) => all.slice(0, start) + text + all.slice(end),
+      this.text,
+    );
   }
-}
-
-export function withEdits(text: string, edits: readonly Edit[]): string {
-  const backwards = [...edits].sort((one, other) => other.start - one.start);
-  return backwards.reduce((all, { start, end, text }) => all.slice(0, start) + text + all.slice(end), text);
 }
 
 /** The node and all nodes below it, in the order of the text. */
@@ -71,13 +61,6 @@ export function nodesIn(root: ts.Node): readonly ts.Node[] {
   };
   visit(root);
   return nodes;
-}
-
-export function propertyOf(object: ts.ObjectLiteralExpression, name: string) {
-  return object.properties.find(
-    (property): property is ts.PropertyAssignment =>
-      ts.isPropertyAssignment(property) && property.name.getText() === name,
-  );
 }
 
 /** Shortens a string to one line of at most 60 characters. */

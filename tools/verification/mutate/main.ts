@@ -1,81 +1,90 @@
 /** `npm run mutate`: runs the protocol tests on mutants of the specification, and reports the survivors. */
 
-import { fork } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { reportFailure } from '../../lib/script-command.ts';
-import { runTasks, serveTasks } from '../../lib/worker-pool.ts';
-import type { Overlay } from '../bugs/bundle.ts';
-import { allMutants } from './all-mutants.ts';
-import { mutateCommand, readCommandLine, type Settings } from './command-line.ts';
-import { type Judged, judged, type LayerVerdict, titleOf } from './layer.ts';
-import { LayerRunner } from './layer-runner.ts';
-import type { Mutant } from './mutant.ts';
-import { jsonOf, tableOfNamed, textOf, textOfNamed } from './report.ts';
-import { scoreOf } from './score.ts';
-import { selected } from './select-mutants.ts';
+import { spawnSync } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
+import { Option } from 'commander';
+import { repository } from '../../build/repository.ts';
+import { reportFailure, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
+import { changedCode, mutableFiles } from './mutable-code.ts';
+import { runStryker, type StrykerSettings } from './stryker.ts';
 
-const root = resolve(import.meta.dirname, '../../..');
-const command = mutateCommand();
-const program = fileURLToPath(import.meta.url);
-const read = (path: string) => readFileSync(join(root, path), 'utf8');
-
-/** The argument that makes this program a worker. */
-const workerFlag = '--worker';
-const startWorker = () => fork(program, [workerFlag]);
-/** A worker is replaced after this many tasks, because the charts that it imports are never unloaded. */
-const MAX_TASKS_PER_WORKER = 200;
-
-/** The unchanged specification must pass the tests. Otherwise a kill would mean nothing. */
-async function checkOriginal(): Promise<void> {
-  const verdicts = await runTasks<LayerVerdict[]>([{}], { workers: 1, startWorker });
-  const failed = verdicts.flat().find(({ outcome }) => outcome !== 'passed');
-  if (failed === undefined) return;
-  throw new Error(`The tests fail without any mutant. Fix this failure first:\n${failed.message}`);
+interface Flags extends StrykerSettings {
+  readonly changed?: string;
+  readonly only?: string;
+  readonly list?: boolean;
+  readonly named?: boolean;
 }
 
-async function judgeAll({ workers }: Settings, mutants: readonly Mutant[]): Promise<readonly Judged[]> {
-  await checkOriginal();
-  const all: Judged[] = [];
-  const onResult = (done: number, verdicts: readonly LayerVerdict[], index: number) => {
-    all[index] = judged(mutants[index] as Mutant, verdicts);
-    const { mutant, killer, isRefused } = all[index];
-    const outcome = isRefused ? 'does not compile' : killer === null ? 'SURVIVED' : titleOf(killer.layer);
-    process.stderr.write(`${done}/${mutants.length} ${outcome}: ${mutant.id}\n`);
-  };
-  const tasks = mutants.map(({ texts }) => texts);
-  await runTasks(tasks, { workers, startWorker, maxTasksPerWorker: MAX_TASKS_PER_WORKER, onResult });
-  return all;
-}
+const FOUND_BUGS = 'test/tools/verification/mutate/found-bugs.system.test.ts';
 
-async function main(words: readonly string[]): Promise<void> {
-  const settings = readCommandLine(words, command);
-  for (const warning of settings.warnings) console.error(warning);
-  const mutants = selected(root, allMutants(root), settings);
-  if (settings.list) {
-    for (const { id, path, line } of mutants) console.log(`${path}:${line}  ${id}`);
-    return;
-  }
-  if (mutants.length === 0) {
-    console.log('The flags select no mutant.');
-    return;
-  }
-  const all = await judgeAll(settings, mutants);
-  const score = scoreOf(all);
-  const named = all.filter(({ mutant }) => mutant.kind === 'named');
-  console.log([textOf(score, read), textOfNamed(named)].join('\n'));
-  if (settings.table !== null) writeFileSync(settings.table, tableOfNamed(named));
-  if (settings.json !== null) writeFileSync(settings.json, JSON.stringify(jsonOf(score, all, read), null, 1));
-  if (score.survivors.length > 0) process.exitCode = 1;
-}
+/** Flags that scripts may still pass, each with its replacement. */
+const removedFlags = {
+  sample: 'Select mutants with --only or --changed.',
+  seed: 'Select mutants with --only or --changed.',
+  table: '--named prints a line for each named bug.',
+  unknown: 'Leave it out: every survivor is reported.',
+  seeds: 'Use `npm run simulate -- --runs`.',
+  ticks: 'Use `npm run simulate -- --ticks`.',
+  states: 'Use `npm run explore`.',
+};
 
-if (process.argv.includes(workerFlag)) {
-  const runner = new LayerRunner(root, join(root, '.cache', 'mutate', `worker-${process.pid}`));
-  serveTasks(
-    (texts: Overlay) => runner.judge(texts),
-    () => runner.close(),
+const command = scriptCommand('mutate')
+  .description('Runs the protocol tests on mutants of the specification, and reports the survivors.')
+  .addOption(new Option('--changed [commit]', 'only functions that differ from this commit').preset('HEAD'))
+  .option('--only <text>', 'only files whose path contains this string')
+  .option('--list', 'print the selected files and lines, and run nothing')
+  .option('--workers <n>', 'the number of processes', wholeNumber(1), availableParallelism())
+  .option('--json <file>', "write Stryker's JSON report to a file")
+  .addOption(
+    new Option('--named', 'check that every named bug is found').conflicts([
+      'changed',
+      'only',
+      'list',
+      'json',
+    ]),
   );
-} else {
-  main(process.argv.slice(2)).catch((cause: unknown) => reportFailure(command, cause));
+
+for (const [flag, replacement] of Object.entries(removedFlags)) {
+  command.addOption(new Option(`--${flag} [value]`).hideHelp()).on(`option:${flag}`, () => {
+    throw new Error(`--${flag} is no longer supported. ${replacement}`);
+  });
+}
+
+function findNamedBugs(): number {
+  const vitest = resolve(repository, 'node_modules/vitest/vitest.mjs');
+  const words = [vitest, 'run', '--reporter', 'verbose', FOUND_BUGS];
+  return spawnSync(process.execPath, words, { stdio: 'inherit' }).status ?? 1;
+}
+
+function selectCode({ changed, only = '' }: Flags): readonly string[] {
+  const files = mutableFiles().filter((path) => path.includes(only));
+  if (files.length === 0)
+    throw new Error(`--only takes a part of a path, and no mutated file has "${only}".`);
+  return changed === undefined ? files : changedCode(files, changed);
+}
+
+/** Returns the exit code. */
+async function main(): Promise<number> {
+  const flags = command.parse().opts<Flags>();
+  if (flags.json?.startsWith('--')) throw new Error(`--json needs a file name, but ${flags.json} is a flag.`);
+  if (flags.named) return findNamedBugs();
+  const code = selectCode(flags);
+  if (code.length === 0) {
+    console.log(`Nothing to mutate: no selected rule or transition differs from ${flags.changed}.`);
+    return 0;
+  }
+  if (flags.list) {
+    console.log(code.join('\n'));
+    return 0;
+  }
+  const { mutants, survivors } = await runStryker(code, flags);
+  console.log(`${survivors} of ${mutants} mutants survived.`);
+  return survivors === 0 ? 0 : 1;
+}
+
+try {
+  process.exitCode = await main();
+} catch (cause) {
+  reportFailure(command, cause);
 }

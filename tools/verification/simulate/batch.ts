@@ -2,7 +2,7 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { runTasks } from '../../lib/worker-pool.ts';
-import { allInjectableBugs } from '../bugs/all-bugs.ts';
+import { simulatedBug } from '../bugs/all-bugs.ts';
 import type { EditedHostSimulator, EditedSimulator } from '../bugs/edited-simulator.ts';
 import type { KnownBug } from '../bugs/known-bug.ts';
 import type { Settings } from './command-line.ts';
@@ -48,7 +48,7 @@ async function hostSimulatorWith(injectedBug: string | null): Promise<typeof sim
 type Edit = 'editSimulator' | 'editHostSimulator';
 
 function editedOnce(name: string, edit: Edit): Promise<object> {
-  const bug = allInjectableBugs.get(name) as KnownBug;
+  const bug = simulatedBug(name);
   const known = edited.get(`${edit} ${name}`) ?? editedSimulator(bug, edit);
   edited.set(`${edit} ${name}`, known);
   return known;

@@ -1,23 +1,11 @@
 /** Measures how many seeds it takes to find each injected bug. */
 
-import {
-  injectableActorBugs,
-  injectableBugs,
-  injectableDeployBugs,
-  injectableHistoryBugs,
-  injectableHostBugs,
-  injectableRestoreBugs,
-  injectableSlowBugs,
-} from '../bugs/all-bugs.ts';
+import { bugsOfMode } from '../bugs/all-bugs.ts';
 import { runBatch, type SeedResult, type Task } from './batch.ts';
 import type { Settings } from './command-line.ts';
 
 interface BugDetection {
   readonly name: string;
-  /**
-   * The id of this bug in the list of bugs of real implementations, such as B01; null if it is not listed.
-   */
-  readonly bug: string | null;
   readonly seeds: number;
   /** The number of seeds that find the bug. */
   readonly found: number;
@@ -30,9 +18,9 @@ interface BugDetection {
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
   const { hosts, deploys, restore, histories, slow, actors } = settings.limits;
-  const usual = deploys ? injectableDeployBugs : hosts === undefined ? injectableBugs : injectableHostBugs;
-  const special = restore ? injectableRestoreBugs : histories ? injectableHistoryBugs : null;
-  const bugs = actors ? injectableActorBugs : slow ? injectableSlowBugs : (special ?? usual);
+  const usual = deploys ? 'deploys' : hosts === undefined ? 'cluster' : 'tables';
+  const special = restore ? 'restore' : histories ? 'histories' : null;
+  const bugs = bugsOfMode(actors ? 'actors' : slow ? 'slow' : (special ?? usual));
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),
@@ -43,16 +31,11 @@ export async function measureInjectedBugs(settings: Settings): Promise<readonly 
   });
   return chosen.map((name) => {
     const own = results.filter(({ injectedBug }) => injectedBug === name);
-    return { name, bug: numberOf(name), ...measureOf(own) };
+    return { name, ...measureOf(own) };
   });
 }
 
-function numberOf(name: string): string | null {
-  const id = injectableBugs.get(name)?.id;
-  return id === undefined || id === name ? null : id;
-}
-
-function measureOf(results: readonly SeedResult[]): Omit<BugDetection, 'name' | 'bug'> {
+function measureOf(results: readonly SeedResult[]): Omit<BugDetection, 'name'> {
   const counts = new Map<string, number>();
   for (const { failure } of results)
     if (failure !== null) counts.set(failure.id, (counts.get(failure.id) ?? 0) + 1);
@@ -82,10 +65,9 @@ export function medianDistance(fails: readonly boolean[]): number | null {
 }
 
 export function textOfDetections(measures: readonly BugDetection[]): string {
-  const lines = measures.map(({ name, bug, found, seeds, medianSeeds, by }) =>
+  const lines = measures.map(({ name, found, seeds, medianSeeds, by }) =>
     [
       name.padEnd(40),
-      (bug ?? '').padEnd(10),
       `${found} of ${seeds}`.padEnd(12),
       `median ${medianSeeds ?? 'none'}`.padEnd(12),
       Object.entries(by)

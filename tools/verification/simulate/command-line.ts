@@ -4,15 +4,7 @@ import { availableParallelism } from 'node:os';
 import { type Command, Option } from 'commander';
 import { listOf, oneOf, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
 import { checkShare, ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
-import {
-  allInjectableBugs,
-  injectableActorBugs,
-  injectableDeployBugs,
-  injectableHistoryBugs,
-  injectableHostBugs,
-  injectableRestoreBugs,
-  injectableSlowBugs,
-} from '../bugs/all-bugs.ts';
+import { simulatedBug, simulatedBugs } from '../bugs/all-bugs.ts';
 import { faultClasses } from './faults.ts';
 import type { PlanLimits } from './plan.ts';
 
@@ -39,7 +31,7 @@ export interface Settings {
   readonly isWorker: boolean;
 }
 
-const bugNames = [...allInjectableBugs.keys()];
+const bugNames = simulatedBugs.map(({ id }) => id);
 const notWithHosts = ['shrink', 'without', 'deploys'];
 const notWithOwnPlan = [...notWithHosts, 'groups', 'tables', 'only', 'servers', 'clients'];
 const count = wholeNumber(0);
@@ -135,19 +127,16 @@ export function readCommandLine(given: readonly string[], command = simulateComm
 }
 
 function checkBug(name: string, { hosts, deploys, restore, histories, slow, actors }: PlanLimits): void {
-  if (!bugNames.includes(name))
-    throw new Error(`--inject-bug has no bug "${name}". Choose one from the list below.`);
-  if (hosts === undefined && injectableHostBugs.has(name))
-    throw new Error(`${name} is a bug of hosts. Add --tables.`);
-  if (deploys !== true && injectableDeployBugs.has(name))
+  const { mode } = simulatedBug(name).simulation;
+  if (hosts === undefined && mode === 'tables') throw new Error(`${name} is a bug of hosts. Add --tables.`);
+  if (deploys !== true && mode === 'deploys')
     throw new Error(`${name} is a bug of typed machines. Add --deploys.`);
-  if (restore !== true && injectableRestoreBugs.has(name))
+  if (restore !== true && mode === 'restore')
     throw new Error(`${name} is a bug of backups. Add --deploys --restore.`);
-  if (histories !== true && injectableHistoryBugs.has(name))
+  if (histories !== true && mode === 'histories')
     throw new Error(`${name} is a bug of histories. Add --histories.`);
-  if (slow !== true && injectableSlowBugs.has(name)) throw new Error(`${name} needs slowness. Add --slow.`);
-  if (actors !== true && injectableActorBugs.has(name))
-    throw new Error(`${name} is a bug of actors. Add --actors.`);
+  if (slow !== true && mode === 'slow') throw new Error(`${name} needs slowness. Add --slow.`);
+  if (actors !== true && mode === 'actors') throw new Error(`${name} is a bug of actors. Add --actors.`);
 }
 
 function limitsOf(flags: Flags): PlanLimits {

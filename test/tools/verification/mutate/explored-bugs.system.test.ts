@@ -12,8 +12,7 @@ import { presets } from '../../../../tools/verification/explore/presets.ts';
 
 const root = join(import.meta.dirname, '../../../..');
 
-async function explorerWith(id: string): Promise<typeof explore> {
-  const bug = namedBugs.find((each) => each.id === id) as KnownBug;
+async function explorerWith(bug: KnownBug): Promise<typeof explore> {
   const texts = textsWith(bug, (path) => readFileSync(join(root, path), 'utf8'));
   const overlay = touchesChart(texts) ? await withGenerated(texts) : texts;
   const loaded = await loadEdited(overlay, ['tools/verification/explore/explore-cluster.ts']);
@@ -28,19 +27,16 @@ const twoChanges = {
   maxStates: 20_000,
 };
 
-test.each([
-  ['B42', 'a leader counts its own copy before it is durable (§5.3)', replacement, /^I8: /],
-  ['B57', 'a membership change starts before the last one has ended (§6)', twoChanges, /^I\d+: /],
-  ['B58', 'one half of a joint configuration decides alone (§6)', replacement, /^I\d+: /],
-  ['B63', 'a restarted server ignores the configurations in its log (§6)', replacement, /^I\d+: /],
-  ['B65', 'votes and copies are counted with different configurations (§6)', replacement, /^I\d+: /],
-  ['B73', 'members are replaced without a joint configuration (§6)', replacement, /^I\d+: /],
-  ['B76', 'an old snapshot is installed (§7)', newcomer, /^I\d+: /],
-  ['B78', 'a snapshot chunk is accepted at any offset (§7)', newcomer, /A piece at \d came after/],
-])('the explorer finds %s: %s', async (id, _name, { bounds, maxStates }, message) => {
-  const edited = await explorerWith(id);
+const limits = { replacement, newcomer, twoChanges };
+const explored = namedBugs.flatMap((bug) =>
+  bug.exploration ? [[bug.name, bug, bug.exploration] as const] : [],
+);
+
+test.each(explored)('the explorer finds that %s', async (_name, bug, exploration) => {
+  const { bounds, maxStates } = limits[exploration.bounds];
+  const edited = await explorerWith(bug);
 
   const violation = edited(bounds, { maxStates }).counterexample?.violation;
 
-  expect(`${violation?.id}: ${violation?.seen}`).toMatch(message);
+  expect(`${violation?.id}: ${violation?.seen}`).toMatch(exploration.violation);
 });

@@ -1,33 +1,36 @@
 /** Every named bug is found: by the protocol tests or, if they cannot see it, by the simulator. */
 
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { namedBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
 import { editSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
-import { allMutants, bugsForSimulator } from '../../../../tools/verification/mutate/all-mutants.ts';
-import { LayerRunner } from '../../../../tools/verification/mutate/layer-runner.ts';
+import { textsWith } from '../../../../tools/verification/bugs/known-bug.ts';
 import { firstFailure } from '../simulate/first-failure.ts';
+import { firstFailedTest } from './protocol-tests.ts';
 
 const root = join(import.meta.dirname, '../../../..');
-const runner = new LayerRunner(root, join(root, '.cache', 'mutate', `found-${process.pid}`));
-const mutants = allMutants(root).filter(({ kind }) => kind === 'named');
-const simulated = namedBugs.filter(({ id }) => bugsForSimulator.has(id));
+const read = (path: string) => readFileSync(join(root, path), 'utf8');
+const bugs = namedBugs.map((bug) => [`${bug.id}: ${bug.name}`, bug] as const);
+const tested = bugs.filter(([, bug]) => !bug.needsSimulator);
+const simulated = bugs.filter(([, bug]) => bug.needsSimulator);
 const seeds = Array.from({ length: 100 }, (_, index) => index + 1);
 
-afterAll(() => runner.close());
-
-test('every named bug is either a mutant or left to the simulator', () => {
-  expect(simulated).toHaveLength(bugsForSimulator.size);
-  expect(mutants.length + simulated.length).toBe(namedBugs.length);
+test('the protocol tests pass without a bug', async () => {
+  expect(await firstFailedTest({})).toBeNull();
 });
 
-test.each(mutants)('the protocol tests find $id', async ({ texts }) => {
-  const verdicts = await runner.judge(texts);
+test('an edit that does not compile does not count as found', async () => {
+  const path = 'spec/rules/terms.ts';
 
-  expect(verdicts.at(-1)).toMatchObject({ layer: 'sentences', outcome: 'killed' });
+  await expect(firstFailedTest({ [path]: `${read(path)}missing();` })).rejects.toThrow('does not compile');
 });
 
-test.each(simulated)('the simulator finds $id: $name', async (bug) => {
+test.each(tested)('the protocol tests find %s', async (_, bug) => {
+  expect(await firstFailedTest(textsWith(bug, read))).not.toBeNull();
+});
+
+test.each(simulated)('the simulator finds %s', async (_, bug) => {
   const { simulate } = await editSimulator(bug);
 
   const { outcome } = await firstFailure(seeds, { ticks: 10_000, run: simulate });

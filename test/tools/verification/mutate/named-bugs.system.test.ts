@@ -1,41 +1,29 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  allInjectableBugs,
-  inexpressibleBugs,
-  namedBugs,
-} from '../../../../tools/verification/bugs/all-bugs.ts';
-import { namedMutants } from '../../../../tools/verification/mutate/all-mutants.ts';
+import { allBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
+import { textsWith } from '../../../../tools/verification/bugs/known-bug.ts';
 
 const root = join(import.meta.dirname, '../../../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
 test('every known bug can be made in the current sources', () => {
-  const bugs = [...new Set([...namedBugs, ...allInjectableBugs.values()])];
-
-  const mutants = namedMutants(bugs, read);
-
-  expect(mutants).toHaveLength(bugs.length);
-  for (const { texts } of mutants)
-    for (const [path, text] of Object.entries(texts)) expect(text).not.toBe(read(path));
+  for (const bug of allBugs)
+    for (const [path, text] of Object.entries(textsWith(bug, read))) expect(text).not.toBe(read(path));
 });
 
 test('a replacement fails if its text occurs nowhere, or more than once', () => {
   const bug = (from: string) => ({
-    id: 'B00',
+    id: 'sample',
     name: 'none',
     why: 'The test expects an error.',
     changes: [{ path: 'spec/rules/log.ts', from, to: '' }],
   });
 
-  expect(() => namedMutants([bug('return nothing;')], read)).toThrow(/B00 in spec\/rules\/log.ts.* 0 times/);
-  expect(() => namedMutants([bug('export function')], read)).toThrow(/9 times instead of once/);
+  expect(() => textsWith(bug('return nothing;'), read)).toThrow(/sample in spec\/rules\/log.ts.* 0 times/);
+  expect(() => textsWith(bug('export function'), read)).toThrow(/9 times instead of once/);
 });
 
-test('no bug is in both lists, and every id is unique', () => {
-  const expressed = namedBugs.map(({ id }) => id.replace(/[a-z]$/, ''));
-
-  expect(inexpressibleBugs.filter(({ id }) => expressed.includes(id))).toEqual([]);
-  expect(new Set(namedBugs.map(({ id }) => id)).size).toBe(namedBugs.length);
+test('every id is unique', () => {
+  expect(new Set(allBugs.map(({ id }) => id)).size).toBe(allBugs.length);
 });

@@ -4,22 +4,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Overlay } from '../../../../tools/verification/bugs/bundle.ts';
+import { textsWith } from '../../../../tools/verification/bugs/known-bug.ts';
 import { regenerate } from '../../../../tools/verification/bugs/regenerate.ts';
 import { SpecCopy } from '../../../../tools/verification/bugs/spec-copy.ts';
-import { allMutants } from '../../../../tools/verification/mutate/all-mutants.ts';
 
 const root = join(import.meta.dirname, '../../../..');
 mkdirSync(join(root, '.cache'), { recursive: true });
 const folder = mkdtempSync(join(root, '.cache', 'regenerate-'));
-const mutants = allMutants(root);
 
 afterAll(() => rmSync(folder, { recursive: true }));
-
-function textsOf(id: string): Overlay {
-  const mutant = mutants.find((candidate) => candidate.id === id);
-  if (mutant === undefined) throw new Error(`There is no mutant ${id}`);
-  return mutant.texts;
-}
 
 /** The generator has read no specification in a new copy. */
 async function regenerateInCopy(texts: Overlay) {
@@ -28,13 +21,19 @@ async function regenerateInCopy(texts: Overlay) {
 }
 
 test.each([
-  "chart: probe on AppendEntriesResponse if rejectionIsFresh: actions 'backOff' dropped",
-  "chart: follower after electionTimeout if mayBecomeCandidate and diskHasRoom: guard 'diskHasRoom' dropped",
-  'chart: probe on AppendEntriesResponse if entriesWereAccepted and responseShowsProgress: whole guard dropped',
+  ['an action dropped', 'follower-progress.machine.ts', "'.asking', actions: 'backOff'", "'.asking'"],
+  ['a guard dropped', 'follower.ts', "and(['mayBecomeCandidate', 'diskHasRoom'])", "'mayBecomeCandidate'"],
+  [
+    'a branch that is never taken',
+    'follower-progress.machine.ts',
+    "guard: and(['entriesWereAccepted', 'responseShowsProgress']),",
+    '',
+  ],
 ])(
   'the code of a changed chart is the same with cached rules and with rules that are read again: %s',
-  async (id) => {
-    const texts = textsOf(id);
+  async (id, file, from, to) => {
+    const edit = { id, name: id, why: '', path: `spec/machines/${file}`, from, to };
+    const texts = textsWith(edit, (path) => readFileSync(join(root, path), 'utf8'));
 
     const cached = await regenerate(root, texts, folder);
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { test as register, runTests } from '../../../../tools/verification/mutate/test-runner.ts';
+import { test as register, runTests } from './test-runner.ts';
 
 describe('the replacement for vitest', () => {
   test('runs the tests in order, and stops at the first failure', async () => {

@@ -12,11 +12,8 @@ import type { LifeStep } from '../../../../tools/verification/simulate/hosts/lif
 
 interface Story {
   readonly promise: string;
-  /** This bug breaks the promise, and this check finds it. */
+  /** The id of the bug that breaks the promise. */
   readonly bug: string;
-  readonly check: string;
-  /** A seed that finds it. If it no longer does, the next ones are tried. Default: 1. */
-  readonly firstSeed?: number;
   readonly planOf: (seed: number) => HostsPlan;
 }
 
@@ -97,33 +94,33 @@ const lose = { kind: 'lose', host: 0 } as const;
 export const stories: readonly Story[] = [
   {
     promise: 'a resting group replaces a leader whose process is paused, without a request',
-    ...{ bug: 'lost-connection-wakes-no-group', check: 'L1' },
+    bug: 'lost-connection-wakes-no-group',
     planOf: atRest('pause'),
   },
   {
     promise: 'a resting group replaces a leader that its program has closed, without a request',
-    ...{ bug: 'closed-group-wakes-no-member', check: 'L1' },
+    bug: 'closed-group-wakes-no-member',
     planOf: atRest('closedGroups'),
   },
   {
     promise: 'the leader of a resting group steps down if it is cut off (thesis §6.2)',
-    ...{ bug: 'rests-without-majority', check: 'L1' },
+    bug: 'rests-without-majority',
     // The hosts connect late, so the leader looks at its groups soon after it has missed an answer.
     planOf: (seed) => ({ ...atRest('partition')(seed), ticks: 500, schedule: [0, 1].map(isolated) }),
   },
   {
     promise: 'a group rests although an answer takes longer than a heartbeat interval',
-    ...{ bug: 'last-answer-ends-rest', check: 'rest' },
+    bug: 'last-answer-ends-rest',
     planOf: (seed) => ({ ...atRest('crash')(seed), usualDelayTicks: 30, workTicks: 1000 }),
   },
   {
     promise: 'a job keeps its lock in a group that is not used otherwise',
-    ...{ bug: 'rests-with-lock', check: 'answer' },
+    bug: 'rests-with-lock',
     planOf: (seed) => story(seed, { ...group('locks'), faultAtRest: fault('crash') }),
   },
   {
     promise: 'the job of a paused leader knows that another one may run (thesis §6.4.1)',
-    ...{ bug: 'job-trusts-its-timer', check: 'lock', firstSeed: 8 },
+    bug: 'job-trusts-its-timer',
     planOf: (seed) =>
       story(seed, {
         ...group('rivals'),
@@ -133,12 +130,12 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a handover loses no write',
-    ...{ bug: 'serves-before-last-changes', check: 'I15', firstSeed: 2 },
+    bug: 'serves-before-last-changes',
     planOf: (seed) => story(seed, table(1500)),
   },
   {
     promise: 'a former leader that goes on with a handover overwrites nothing',
-    ...{ bug: 'former-stamp-accepted', check: 'I15', firstSeed: 27 },
+    bug: 'former-stamp-accepted',
     planOf: (seed) =>
       story(seed, {
         ...table(6000, { families: 4, mostOperatorTicks: 1500 }),
@@ -149,12 +146,12 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'at most one part answers for a place',
-    ...{ bug: 'old-part-keeps-places', check: 'two parts', firstSeed: 2 },
+    bug: 'old-part-keeps-places',
     planOf: (seed) => story(seed, table(1500, { clients: 0 })),
   },
   {
     promise: 'the next leader ends a handover after the old part has given up its places',
-    ...{ bug: 'sealed-handover-not-continued', check: 'L2', firstSeed: 11 },
+    bug: 'sealed-handover-not-continued',
     planOf: (seed) =>
       story(seed, {
         ...table(1500, { clients: 0 }),
@@ -164,34 +161,34 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a host that starts a minute before the others keeps its parts',
-    ...{ bug: 'removes-before-records-are-known', check: 'removal' },
+    bug: 'removes-before-records-are-known',
     planOf: (seed) =>
       story(seed, { ...table(1500, { clients: 0, mostOperatorTicks: 1e6 }), outageTicks: 60_500 }),
   },
   {
     promise: 'a part that was given up is removed, also if the directory did not answer at first',
-    ...{ bug: 'removal-not-repeated', check: 'removal', firstSeed: 7 },
+    bug: 'removal-not-repeated',
     planOf: (seed) =>
       story(seed, { ...table(1500, { clients: 0 }), outageTicks: 66_000, awaitsRemoval: true }),
   },
   {
     promise: 'readers see all changes of changeAll, or none',
-    ...{ bug: 'changes-one-by-one', check: 'changeAll' },
+    bug: 'changes-one-by-one',
     planOf: (seed) => story(seed, table(1500, { mostOperatorTicks: 1e6 })),
   },
   {
     promise: 'the replicas of a lost host are replaced',
-    ...{ bug: 'lost-replica-kept', check: 'desired' },
+    bug: 'lost-replica-kept',
     planOf: (seed) => life(seed, [lose, join]),
   },
   {
     promise: 'a lost host is replaced as a voter of the directory',
-    ...{ bug: 'lost-voter-kept', check: 'desired' },
+    bug: 'lost-voter-kept',
     planOf: (seed) => life(seed, [lose, { kind: 'remove', host: 0 }, join]),
   },
   {
     promise: 'locks and maps survive the loss of the only founder as soon as the directory does',
-    ...{ bug: 'shared-group-trails', check: 'life', firstSeed: 7 },
+    bug: 'shared-group-trails',
     planOf: (seed) => ({
       ...life(seed, []),
       life: { founders: 1, steps: [{ kind: 'join', host: 1 }, { kind: 'join', host: 2 }, lose, join] },
@@ -200,28 +197,27 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'the planner is quiet once the hosts are balanced',
-    ...{ bug: 'planner-never-quiet', check: 'rest' },
+    bug: 'planner-never-quiet',
     planOf: (seed) => ({ ...life(seed, [join]), workTicks: 8000, usualDelayTicks: 30 }),
   },
   {
     promise: 'a host retires without taking the only replica of a shard with it',
-    ...{ bug: 'removed-before-drained', check: 'L2' },
+    bug: 'removed-before-drained',
     planOf: (seed) => life(seed, [join, { kind: 'configure', copies: 1 }, { kind: 'retire', host: 0 }]),
   },
   {
     promise: 'a move to a lost host is cancelled',
-    ...{ bug: 'stalled-migration-kept', check: 'L2' },
+    bug: 'stalled-migration-kept',
     planOf: (seed) => life(seed, [join, lose]),
   },
   {
     promise: 'no shard of a dropped table serves a key',
-    ...{ bug: 'dropped-shards-stay-open', check: 'removal' },
+    bug: 'dropped-shards-stay-open',
     planOf: (seed) => life(seed, [{ kind: 'drop' }]),
   },
   {
     promise: 'a host reads every record that it has written',
     bug: 'record-too-large-to-read',
-    check: 'stopped',
     planOf: (seed) => {
       const large = { valueBytes: 2_000_000, burstWrites: 6, mostOperatorTicks: 1e6 };
       // A follower that was cut off gets a whole burst in one message.
@@ -234,35 +230,26 @@ export const stories: readonly Story[] = [
   {
     promise: 'changeAll writes no row outside its shard, wherever the table is split',
     bug: 'only-first-key-checked',
-    check: 'memory',
-    firstSeed: 54,
     planOf: (seed) => story(seed, table(1500)),
   },
   {
     promise: 'the memory of a shard is bounded by its rows and its limits',
     bug: 'history-bounded-by-count',
-    check: 'memory',
-    firstSeed: 9,
     planOf: drawn,
   },
   {
     promise: 'without faults, a call succeeds or names a documented limit',
     bug: 'too-many-changes-sent',
-    check: 'answer',
-    firstSeed: 7,
     planOf: drawn,
   },
   {
     promise: 'a scan has only the keys of its range',
     bug: 'scan-ignores-its-end',
-    check: 'entries',
-    firstSeed: 3,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
   },
   {
     promise: 'a healthy disk opens after a power loss',
     bug: 'group-directory-not-synced',
-    check: 'storage',
     planOf: (seed) => {
       const plan = story(seed, {
         ...table(3000, { mostOperatorTicks: 1e6 }),
@@ -280,38 +267,36 @@ export const stories: readonly Story[] = [
   {
     promise: 'all data is there after an orderly restart',
     bug: 'snapshot-omits-rows',
-    check: 'restart',
-    firstSeed: 95,
     planOf: (seed) => story(seed, table(1000, { mostOperatorTicks: 1e6 })),
   },
   {
     promise: 'a log that has lost acknowledged entries is refused',
-    ...{ bug: 'cut-log-accepted', check: 'storage' },
+    bug: 'cut-log-accepted',
     planOf: drawnWithOperator,
   },
   {
     promise: 'the status reports a host that is not ready',
-    ...{ bug: 'status-ignores-health', check: 'status' },
+    bug: 'status-ignores-health',
     planOf: withoutMajority,
   },
   {
     promise: 'a host that is ready has a leader',
-    ...{ bug: 'ready-without-leader', check: 'ready' },
+    bug: 'ready-without-leader',
     planOf: withoutMajority,
   },
   {
     promise: 'a job that outlives its lease runs again',
-    ...{ bug: 'expired-job-succeeds', check: 'job' },
+    bug: 'expired-job-succeeds',
     planOf: (seed) => story(seed, { ...group('rivals'), ticks: 4000 }),
   },
   {
     promise: 'a rolling deploy can begin to use a lock or a table',
-    ...{ bug: 'hosts-not-invited', check: 'life', firstSeed: 18 },
+    bug: 'hosts-not-invited',
     planOf: drawnWithOperator,
   },
   {
     promise: 'a host joins although the entry that adds it is lost',
-    ...{ bug: 'uncommitted-join-trusted', check: 'ready' },
+    bug: 'uncommitted-join-trusted',
     planOf: (seed) =>
       story(seed, {
         ...table(6000, { clients: 1, mostThinkTicks: 1000, mostOperatorTicks: 6000 }),
@@ -323,7 +308,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a node that is ready has a leader',
-    ...{ bug: 'node-ready-without-leader', check: 'ready', firstSeed: 3 },
+    bug: 'node-ready-without-leader',
     planOf: (seed) => ({
       ...drawHostsPlan(seed, 12_000, { deploys: true, servers: 3 }),
       schedule: [{ ...isolated(0), atTick: 2000, ticks: 10_000 }],
@@ -331,7 +316,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a host outlasts a moment without file descriptors',
-    ...{ bug: 'shortage-remembered', check: 'stopped' },
+    bug: 'shortage-remembered',
     planOf: (seed) =>
       story(seed, {
         ...table(8000, { valueBytes: 100, mostThinkTicks: 100, mostOperatorTicks: 1e6 }),
@@ -345,7 +330,7 @@ export const stories: readonly Story[] = [
   },
   {
     promise: 'a store is full only if its live data fills it',
-    ...{ bug: 'gaps-fill-quota', check: 'space', firstSeed: 31 },
+    bug: 'gaps-fill-quota',
     planOf: (seed) => drawHostsPlan(seed, 10_000, { deploys: true }),
   },
 ];

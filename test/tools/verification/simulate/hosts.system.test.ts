@@ -1,9 +1,8 @@
 /** Hosts with groups and tables in the simulator. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableHostBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
+import { bugsOfMode, simulatedBug } from '../../../../tools/verification/bugs/all-bugs.ts';
 import { editHostSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
 import { stories } from './host-stories.ts';
@@ -16,8 +15,9 @@ const { simulateHosts } = await editHostSimulator({ id: 'none', name: 'no bug', 
 
 describe('hosts keep each promise, and the simulator finds a bug that breaks it:', () => {
   it.each(stories.map((story) => [story.promise, story] as const))('%s', async (_, story) => {
-    const { bug, check, firstSeed = 1, planOf } = story;
-    const edited = await editHostSimulator(injectableHostBugs.get(bug) as KnownBug);
+    const { bug, planOf } = story;
+    const { check, firstSeed } = simulatedBug(bug).simulation;
+    const edited = await editHostSimulator(simulatedBug(bug));
     let seed = firstSeed;
     while ((await edited.simulateHosts(planOf(seed))).failure?.id !== check) {
       seed += 1;
@@ -28,7 +28,7 @@ describe('hosts keep each promise, and the simulator finds a bug that breaks it:
   });
 
   it('every bug of hosts has such a test', () => {
-    expect(stories.map(({ bug }) => bug).toSorted()).toEqual([...injectableHostBugs.keys()].toSorted());
+    expect(stories.map(({ bug }) => bug).toSorted()).toEqual([...bugsOfMode('tables').keys()].toSorted());
   });
 });
 

@@ -7,9 +7,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
-import { injectableBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
+import { simulatedBug } from '../../../../tools/verification/bugs/all-bugs.ts';
 import { editSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
-import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
 import { drawPlan } from '../../../../tools/verification/simulate/plan.ts';
 import { Shrinker } from '../../../../tools/verification/simulate/shrink.ts';
@@ -83,7 +82,7 @@ describe('a simulated run', () => {
 
   it('that fails is made smaller, and the line that it prints repeats the failure', async () => {
     const injectedBug = 'no-up-to-date-check';
-    const { simulate: run } = await editSimulator(injectableBugs.get(injectedBug) as KnownBug);
+    const { simulate: run } = await editSimulator(simulatedBug(injectedBug));
     // Seed 6 is the first one that finds this bug.
     const seeds = Array.from({ length: 40 }, (_, offset) => 6 + offset);
     const { outcome } = await firstFailure(seeds, { ticks: 3000, run });

@@ -1,7 +1,7 @@
 /** Backups under load in the simulator, and the clusters that are restored from them. */
 
 import { describe, expect, it } from 'vitest';
-import { injectableRestoreBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
+import { bugsOfMode } from '../../../../tools/verification/bugs/all-bugs.ts';
 import { editHostSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
 import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
@@ -11,12 +11,6 @@ const TICKS = 3000;
 const SEEDS = 50;
 const noBug: KnownBug = { id: 'none', name: 'no bug', why: '', changes: [] };
 
-/** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
-const stories = [
-  ['backup-without-barrier', 'backup', 8],
-  ['tokens-continue-from-backup', 'restored token', 3],
-] as const;
-
 async function nodesWith(bug: KnownBug, seed: number) {
   const line = replayLine(seed, TICKS, { deploys: true, restore: true }, null);
   const { ticks, limits } = readCommandLine(line.split(' ').slice(4));
@@ -24,9 +18,10 @@ async function nodesWith(bug: KnownBug, seed: number) {
 }
 
 describe('restored nodes pass a seed in which the simulator finds the bug', () => {
-  it.each(stories)('%s', async (id, check, firstSeed) => {
-    let seed: number = firstSeed;
-    while ((await nodesWith(injectableRestoreBugs.get(id) as KnownBug, seed)).failure?.id !== check) {
+  it.each([...bugsOfMode('restore')])('%s', async (id, bug) => {
+    const { check, firstSeed } = bug.simulation;
+    let seed = firstSeed;
+    while ((await nodesWith(bug, seed)).failure?.id !== check) {
       seed += 1;
       if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${id} by the check ${check}.`);
     }

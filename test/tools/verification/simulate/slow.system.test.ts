@@ -1,7 +1,7 @@
 /** The simulator's checks of slow links and disks, and of hints that a peer is gone. */
 
 import { expect, it } from 'vitest';
-import { injectableSlowBugs } from '../../../../tools/verification/bugs/all-bugs.ts';
+import { bugsOfMode } from '../../../../tools/verification/bugs/all-bugs.ts';
 import { editHostSimulator, editSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
 import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
@@ -13,21 +13,12 @@ const TICKS = 30_000;
 const SEEDS = 50;
 const noBug: KnownBug = { id: 'none', name: 'no bug', why: '', changes: [] };
 
-/** Each bug, the check that finds it, and the seed at which the search begins, to save time. */
-const stories = [
-  ['heartbeats-wait-behind-data', 'deposed', 4],
-  ['responses-wait-for-all-writes', 'deposed', 15],
-  ['yields-to-equally-slow', 'deposed', 18],
-  ['elections-ignore-syncs', 'takeover', 12],
-  ['timeouts-resend-writes', 'resent', 6],
-  ['window-ignores-the-link', 'lock', 20],
-] as const;
-
 const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { slow: true });
 
-it.each(stories)('the product passes a seed that finds %s', async (id, check, firstSeed) => {
-  const broken = await editHostSimulator(injectableSlowBugs.get(id) as KnownBug);
-  let seed: number = firstSeed;
+it.each([...bugsOfMode('slow')])('the product passes a seed that finds %s', async (id, bug) => {
+  const { check, firstSeed } = bug.simulation;
+  const broken = await editHostSimulator(bug);
+  let seed = firstSeed;
   while ((await broken.simulateHosts(planOf(seed))).failure?.id !== check) {
     seed += 1;
     if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${id} by the check ${check}.`);

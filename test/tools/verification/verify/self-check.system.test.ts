@@ -2,8 +2,8 @@
 
 import { afterAll, describe, expect, it } from 'vitest';
 import type { SearchedEdit } from '../../../../tools/verification/verify/self-check/edit-worker.ts';
-import { hiddenBugs } from '../../../../tools/verification/verify/self-check/hidden-bugs.ts';
 import {
+  otherBugs,
   type PlantedEdit,
   plantedBug,
   plantedEdits,
@@ -38,10 +38,10 @@ const foundStall: SearchedEdit = {
 
 describe('the self-check', () => {
   it.each([
-    ['B85', foundStaleRead, 'found'],
-    ['B85', foundStall, 'found'],
-    ['B85', foundNothing, 'missed'],
-    ['B20', foundNothing, 'hidden'],
+    ['read-before-own-commit', foundStaleRead, 'found'],
+    ['read-before-own-commit', foundStall, 'found'],
+    ['read-before-own-commit', foundNothing, 'missed'],
+    ['equal-election-timeouts', foundNothing, 'hidden'],
     ['witness', foundStall, 'found'],
     ['witness', foundStaleRead, 'missed'],
     ['unedited', foundNothing, 'silent'],
@@ -54,24 +54,26 @@ describe('the self-check', () => {
 
   it('reports which edits were found, and gives reasons for the others', () => {
     const edits = [
-      judged(editOf('B85'), foundStaleRead),
-      judged(editOf('B87'), foundNothing),
-      judged(editOf('B20'), foundNothing),
+      judged(editOf('read-before-own-commit'), foundStaleRead),
+      judged(editOf('read-without-quorum'), foundNothing),
+      judged(editOf('equal-election-timeouts'), foundNothing),
       judged(editOf('unedited'), foundStaleRead),
     ];
 
     const text = describeSelfCheck(edits, 6).join('\n');
 
     expect(text).toContain('Found: 1 of 3 planted bugs');
-    expect(text).toContain('0.4 s  B85 a read is answered before');
-    expect(text).toContain(`B20 all election timeouts are equal\n    ${hiddenBugs.get('B20')}`);
+    expect(text).toContain('0.4 s  read-before-own-commit a read is answered before');
+    expect(text).toContain(
+      `equal-election-timeouts all election timeouts are equal\n    The search chooses which timer`,
+    );
     expect(text).toContain('6 named bugs');
     expect(text).toContain('FALSE ALARMS: 1\n  unedited specification\n    It is stale.');
-    expect(text).toContain('MISSED: 1\n  B87 ');
+    expect(text).toContain('MISSED: 1\n  read-without-quorum ');
   });
 
   it('gives reasons only for bugs that it plants', () => {
-    expect([...hiddenBugs.keys()].filter((id) => editOf(id) === undefined)).toEqual([]);
+    expect(otherBugs.filter((bug) => bug.hiddenFromSearch !== undefined)).toEqual([]);
   });
 });
 
@@ -83,7 +85,19 @@ describe('the search soon finds', () => {
   afterAll(() => planter.close());
 
   /** One of each group of bugs. */
-  it.each(['B05', 'B10', 'B21', 'B12', 'B35', 'B41', 'B42', 'B53', 'B60', 'B63', 'B65'])('%s', async (id) => {
+  it.each([
+    'repeated-vote-counts-again',
+    'half-elects',
+    'pre-vote-carries-own-term',
+    'learner-refuses-to-vote',
+    'truncates-without-conflict',
+    'acknowledgement-before-durable',
+    'leader-counts-undurable-copy',
+    'response-of-earlier-leadership',
+    'successor-stays-joint',
+    'restart-forgets-configurations',
+    'votes-use-committed-configuration',
+  ])('%s', async (id) => {
     const search = await planter.plant(editOf(id));
 
     const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });

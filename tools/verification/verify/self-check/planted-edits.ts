@@ -13,10 +13,12 @@ import { readVariants, type Variant } from '../../bugs/variants.ts';
 import type { Severity } from '../../search/finding.ts';
 
 export interface PlantedEdit {
-  /** The id of a named bug, such as 'B85', or the name of a variant, such as 'exercises/forget-vote'. */
+  /** The id of a named bug, or the name of a variant, such as 'exercises/forget-vote'. */
   readonly id: string;
   readonly name: string;
   readonly verdict: Variant['verdict'];
+  /** Why the search cannot detect the edit. */
+  readonly reason?: string | undefined;
   /** Applies the edit to the copy. Returns the changed files, including regenerated ones. */
   readonly plant: (copy: SpecCopy) => Promise<Overlay>;
 }
@@ -58,6 +60,7 @@ export const plantedBug = (bug: KnownBug): PlantedEdit => ({
   id: bug.id,
   name: bug.name,
   verdict: 'unsafe',
+  reason: bug.hiddenFromSearch,
   plant: async (copy) => {
     const sources = textsWith(bug, (path) => readFileSync(join(repository, path), 'utf8'));
     copy.write(sources);

@@ -8,12 +8,11 @@ import { StatusLine } from '../../../lib/terminal/status-line.ts';
 import { runTasks } from '../../../lib/worker-pool.ts';
 import { SEARCH_V8_OPTIONS, searchesNear, searchesOfTree } from '../safety/search-safety.ts';
 import type { EditTask, SearchedEdit } from './edit-worker.ts';
-import { hiddenBugs } from './hidden-bugs.ts';
 import { isExpected, otherBugs, type PlantedEdit, plantedEdits } from './planted-edits.ts';
 
 export type Judgement = 'found' | 'missed' | 'hidden' | 'silent' | 'false alarm';
 
-export interface JudgedEdit extends Omit<PlantedEdit, 'plant'>, SearchedEdit {
+export interface JudgedEdit extends Omit<PlantedEdit, 'plant' | 'reason'>, SearchedEdit {
   readonly judgement: Judgement;
   /** Why the search cannot detect the bug. */
   readonly reason: string | null;
@@ -46,8 +45,9 @@ export async function selfCheck(json: boolean): Promise<boolean> {
   return isPassed;
 }
 
-export function judged({ id, name, verdict }: PlantedEdit, found: SearchedEdit): JudgedEdit {
-  const reason = hiddenBugs.get(id) ?? null;
+export function judged(edit: PlantedEdit, found: SearchedEdit): JudgedEdit {
+  const { id, name, verdict } = edit;
+  const reason = edit.reason ?? null;
   return { id, name, verdict, ...found, reason, judgement: judge(verdict, found, reason !== null) };
 }
 
@@ -80,7 +80,7 @@ export function describeSelfCheck(edits: readonly JudgedEdit[], notPlanted: numb
       found.filter(({ isNearEdit }) => isNearEdit).map(titleOf),
     ),
     ...section('MISSED', missed.map(titleOf)),
-    ...section('Found, although hidden-bugs.ts lists them as undetectable', outdated.map(titleOf)),
+    ...section('Found, although their records have hiddenFromSearch', outdated.map(titleOf)),
   ];
 }
 

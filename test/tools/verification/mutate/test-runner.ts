@@ -1,13 +1,12 @@
 /**
  * A minimal stand-in for vitest. It runs test/spec/paper and test/spec/scenarios in one process with vitest's
- * assertions, and avoids vitest's startup time for every mutant.
+ * assertions, and avoids vitest's startup time for every named bug.
  */
 
 import { addCustomEqualityTesters, JestAsymmetricMatchers, JestChaiExpect } from '@vitest/expect';
 import { use } from 'chai';
-import { resetRounds } from '../bugs/loop-limit.ts';
-import { equalFields } from '../verify/equal-fields.ts';
-import type { LayerVerdict } from './layer.ts';
+import { resetRounds } from '../../../../tools/verification/bugs/loop-limit.ts';
+import { equalFields } from '../../../../tools/verification/verify/equal-fields.ts';
 
 export const { expect } = use(JestChaiExpect).use(JestAsymmetricMatchers);
 
@@ -58,7 +57,7 @@ function titleFor(title: string, given: readonly unknown[]): string {
 /** A loader for each test file, by path. */
 type TestFiles = Readonly<Record<string, () => Promise<unknown>>>;
 
-interface Failure {
+export interface Failure {
   readonly file: string;
   readonly title: string;
   readonly message: string;
@@ -78,23 +77,10 @@ export async function runTests(files: TestFiles): Promise<Failure | null> {
   return null;
 }
 
-/** Called by the entry point of the bundle. Sends the verdict to the parent process. */
+/** Called by the entry point of the bundle. Sends the result to the parent process. */
 export async function runAndReport(files: TestFiles): Promise<void> {
   addCustomEqualityTesters([equalFields]);
-  const began = performance.now();
-  const failure = await runTests(files);
-  const ms = Math.round(performance.now() - began);
-  const verdict: LayerVerdict =
-    failure === null
-      ? { layer: 'sentences', outcome: 'passed', ms, message: '' }
-      : {
-          layer: 'sentences',
-          outcome: 'killed',
-          ms,
-          message: `${failure.title}: ${failure.message}`,
-          file: failure.file,
-        };
-  process.send?.(verdict, () => process.exit());
+  process.send?.({ failure: await runTests(files) }, () => process.exit());
 }
 
 async function failureOf(run: () => unknown): Promise<string | null> {

@@ -1,0 +1,68 @@
+/** Runs `npm run mutate` on a copy of the repository. The first run needs the npm registry. */
+
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, expect, test } from 'vitest';
+import { repository } from '../../../../tools/build/repository.ts';
+
+const stryker = join(repository, '.cache', 'stryker');
+mkdirSync(stryker, { recursive: true });
+/** It is inside the repository, so that its imports find node_modules. */
+const copy = mkdtempSync(join(repository, '.cache', 'checkout-'));
+const git = (...words: string[]) => execFileSync('git', words, { cwd: copy, encoding: 'utf8' });
+
+/** One file of tests is enough, and saves time. */
+const filter = (path: string) => !path.endsWith('.test.ts') || path.endsWith('takeover.test.ts');
+const sources = ['spec', 'generated', 'runtime', 'tools', 'test/spec'];
+for (const path of [...sources, 'package.json', 'vitest.config.ts', '.biome.json', '.gitignore'])
+  cpSync(join(repository, path), join(copy, path), { recursive: true, filter });
+mkdirSync(join(copy, '.cache'));
+symlinkSync(stryker, join(copy, '.cache', 'stryker'), 'junction');
+git('init', '--quiet');
+git('add', '.');
+git('-c', 'user.name=copy', '-c', 'user.email=copy@localhost', 'commit', '--quiet', '--message', 'unchanged');
+
+afterEach(() => {
+  git('checkout', '--quiet', '.');
+  git('clean', '--quiet', '--force');
+});
+afterAll(() => rmSync(copy, { recursive: true }));
+
+function mutate(...flags: string[]) {
+  const env = { ...process.env, NO_COLOR: '1', NODE_EXTRA_CA_CERTS: process.env.MACHINE_CA_CERTS };
+  return spawnSync('npm', ['run', '--silent', 'mutate', '--', ...flags], {
+    cwd: copy,
+    env,
+    encoding: 'utf8',
+  });
+}
+
+test('--changed kills the mutants of an edited rule, and reports those of an untested new file', () => {
+  const rule = join(copy, 'spec/rules/takeover.ts');
+  const edited = readFileSync(rule, 'utf8').replace('peer === leaderId', 'leaderId === peer');
+  writeFileSync(rule, edited);
+  writeFileSync(join(copy, 'spec/rules/untested.ts'), 'export const isUntested = true;\n');
+
+  const { status, stdout, stderr } = mutate('--changed', '--workers', '1');
+
+  expect(stdout, stderr).toContain('1 of 5 mutants survived.');
+  expect(stdout).toContain('spec/rules/untested.ts:1');
+  expect(status).toBe(1);
+  expect(readFileSync(rule, 'utf8')).toBe(edited);
+});
+
+test('--changed succeeds if nothing has changed', () => {
+  expect(mutate('--changed')).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('Nothing to mutate'),
+  });
+});
+
+test.each([
+  ['--sample', '5', 'Select mutants with --only or --changed.'],
+  ['--only', 'backOff', '--only takes a part of a path'],
+  ['--changed', 'no-such-commit', 'git does not know this commit'],
+])('%s %s is refused', (flag, value, message) => {
+  expect(mutate(flag, value)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
+});

@@ -33,7 +33,8 @@ export async function runStryker(code: readonly string[], { workers, json }: Str
   console.error('Running the tests once without a mutant.');
   const results = await new Stryker({
     mutate: code,
-    plugins: [resolve(RUNNER)],
+    plugins: [resolve(RUNNER), join(import.meta.dirname, 'ignore-branch-numbers.mjs')],
+    ignorers: ['branch-numbers'],
     testRunner: 'vitest',
     vitest: { configFile: 'tools/verification/mutate/protocol-project.mjs', related: false },
     concurrency: workers,
@@ -62,7 +63,10 @@ export async function runStryker(code: readonly string[], { workers, json }: Str
     ...(json !== undefined && { jsonReporter: { fileName: json } }),
   }).runMutationTest();
   const survivors = results.filter(({ status }) => status === 'Survived' || status === 'NoCoverage');
-  return { mutants: results.length, survivors: survivors.length };
+  return {
+    mutants: results.filter(({ status }) => status !== 'Ignored').length,
+    survivors: survivors.length,
+  };
 }
 
 function install(): void {

@@ -15,7 +15,7 @@ const git = (...words: string[]) => execFileSync('git', words, { cwd: copy, enco
 /** One file of tests is enough, and saves time. */
 const filter = (path: string) => !path.endsWith('.test.ts') || path.endsWith('takeover.test.ts');
 const sources = ['spec', 'generated', 'runtime', 'tools', 'test/spec'];
-for (const path of [...sources, 'package.json', 'vitest.config.ts', '.biome.json', '.gitignore'])
+for (const path of [...sources, 'package.json', 'vitest.config.ts', '.gitignore'])
   cpSync(join(repository, path), join(copy, path), { recursive: true, filter });
 mkdirSync(join(copy, '.cache'));
 symlinkSync(stryker, join(copy, '.cache', 'stryker'), 'junction');
@@ -29,13 +29,11 @@ afterEach(() => {
 });
 afterAll(() => rmSync(copy, { recursive: true }));
 
+/** Skips the script's `npm run refresh`, which is slow and finds no chart changed. */
 function mutate(...flags: string[]) {
   const env = { ...process.env, NO_COLOR: '1', NODE_EXTRA_CA_CERTS: process.env.MACHINE_CA_CERTS };
-  return spawnSync('npm', ['run', '--silent', 'mutate', '--', ...flags], {
-    cwd: copy,
-    env,
-    encoding: 'utf8',
-  });
+  const program = ['--import', 'tsx', 'tools/verification/mutate/main.ts'];
+  return spawnSync(process.execPath, [...program, ...flags], { cwd: copy, env, encoding: 'utf8' });
 }
 
 test('--changed kills the mutants of an edited rule, and reports those of an untested new file', () => {

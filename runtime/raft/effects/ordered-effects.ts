@@ -300,7 +300,8 @@ export class OrderedEffects implements StepEffects {
     this.#writing = null;
     // A write on a full disk reports the index 0.
     this.#durableIndex = saved.index || this.#durableIndex;
-    // Release before `onSaved` steps the core, or else the messages of that step would overtake these.
+    // Release before `onSaved` steps the core, or else the messages of that step would overtake these. A
+    // leader that gets a follower's responses out of order sends entries again that were never lost.
     const released = this.#held;
     this.#held = [];
     this.#release(released);
@@ -313,6 +314,8 @@ export class OrderedEffects implements StepEffects {
   }
 
   #sendDurable(to: NodeId, message: ServerMessage): void {
+    // The highest entry that the message acknowledges. Infinity stands for the whole log as it was when the
+    // core sent the message. Only the order of the writes ensures that, so it is not checked here.
     const index = claimedIndex(message);
     const isDurable = index === Number.POSITIVE_INFINITY || index <= this.#durableIndex;
     assert(isDurable, 'a message acknowledges only entries that are durable');

@@ -237,6 +237,7 @@ export class ClientSession {
       } catch (cause) {
         this.throwUnlessUnknown(call, cause);
       }
+      // The member has already waited for as long as all attempts would.
       if (call.unknown instanceof FinalTimeoutError) break;
       // A member of an earlier release lets calls time out while the cluster is merely busy.
       if (responseCount < this.responseCount) timeouts = 0;

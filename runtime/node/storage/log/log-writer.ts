@@ -147,7 +147,10 @@ export class LogWriter {
     await this.#append({ ...content, sequence, repeats: true });
   }
 
-  /** Call this when a snapshot has replaced the log. The next batch records the reset. */
+  /**
+   * Call this when a snapshot has replaced the log. The next batch records the reset. Only recovery calls it:
+   * a write in flight would clear the reset when it ends.
+   */
   recordSnapshot(position: LogPosition): void {
     this.#restartsAfter = position;
     this.#startIndex = position.index;
@@ -170,7 +173,8 @@ export class LogWriter {
 
   /**
    * The batch is durable when this returns undefined, or when the returned promise resolves. Fails with an
-   * I/O error, or with DiskFullError, which leaves the log unchanged.
+   * I/O error, or with DiskFullError, which leaves the log unchanged. Throws BrokenInvariantError if the
+   * entries do not continue the log.
    */
   append(content: BatchContent): Promise<void> | void {
     const resetsAfter = content.resetsAfter ?? this.#restartsAfter;

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { posix } from 'node:path';
-import { defineConfig, type Plugin } from 'vitest/config';
+import { posix, sep } from 'node:path';
+import { defineConfig, type Plugin, type ViteUserConfigFnObject } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const root = import.meta.dirname.replaceAll('\\', '/');
@@ -146,8 +146,7 @@ const v8Options = knownToV8([
   '--invocation-count-for-turbofan=30000',
 ]);
 
-// biome-ignore lint/style/noDefaultExport: vitest reads the default export.
-export default defineConfig(({ mode }) => ({
+const configuration: ViteUserConfigFnObject = ({ mode }) => ({
   plugins: mode === 'compiled' ? [compiledModules] : [],
   test: {
     reporters: ['./test/setup/reporter.ts', ['json', { outputFile: '.cache/test-report.json' }]],
@@ -180,4 +179,10 @@ export default defineConfig(({ mode }) => ({
       test: { ...project, exclude: projects.slice(0, index).flatMap(({ include }) => include) },
     })),
   },
-}));
+});
+
+/** Vitest also finds this file for a project inside the checkout, such as one of `raftchart new`. */
+const isOtherProject = process.cwd().startsWith(import.meta.dirname + sep) && existsSync('package.json');
+
+// biome-ignore lint/style/noDefaultExport: vitest reads the default export.
+export default defineConfig(isOtherProject ? () => ({}) : configuration);

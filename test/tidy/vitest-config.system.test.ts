@@ -1,4 +1,4 @@
-/** With vitest.config.ts, a test that checks nothing fails. */
+/** With vitest.config.ts, a test that checks nothing fails. Other projects are not affected. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -49,6 +49,21 @@ it('an accepted failure of a protocol test may come before its first `expect`', 
 
 it('a project from the Raft template may have tests without `expect`', () => {
   const { status, stderr } = run(PAPER_TEST, emptyLoop, []);
+
+  expect(status, stderr).toBe(0);
+});
+
+it("a project inside the checkout runs with vitest's defaults", () => {
+  const checkout = newDirectory();
+  const cwd = join(checkout, 'shop');
+  mkdirSync(cwd);
+  cpSync(join(repository, 'vitest.config.ts'), join(checkout, 'vitest.config.ts'));
+  symlinkSync(join(repository, 'node_modules'), join(checkout, 'node_modules'));
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(cwd, 'shop.test.ts'), "import { it } from 'vitest';\nit('works', () => {});");
+
+  const words = ['../node_modules/vitest/vitest.mjs', 'run'];
+  const { status, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
 
   expect(status, stderr).toBe(0);
 });

@@ -19,8 +19,12 @@ const MIN_SAVED_MS = 10;
 
 /** The servers that share a log: all groups of a host, or a single node. */
 class ReplayBudget {
+  /** The servers whose snapshots this budget requests. */
   readonly members = new Set<ReplayCost>();
-  /** The members that are writing a snapshot. */
+  /**
+   * The servers that are writing a snapshot, also by limits of their own. Unhurried, the snapshots of shards
+   * fall behind while a table is loaded, and the shared log grows to the size of the table.
+   */
   readonly writers = new Set<ReplayCost>();
   readonly #clock: Clock;
   #uncheckedMs = 0;
@@ -61,7 +65,7 @@ const budgets = new WeakMap<object, ReplayBudget>();
 
 export interface ReplayCostDependencies {
   readonly server: ServerState;
-  readonly settings: Pick<RaftNodeSettings, 'storage' | 'transport' | 'clock'>;
+  readonly settings: Pick<RaftNodeSettings, 'storage' | 'transport' | 'clock' | 'limitsReplay'>;
   readonly recovery: { readonly isDone: boolean };
   readonly machine: { readonly replayMs: number };
   readonly snapshots: Pick<SnapshotCoordinator, 'costMs' | 'hurry'>;
@@ -90,7 +94,7 @@ export class ReplayCost {
     this.#dependencies = dependencies;
     this.#budget = budgets.get(log) ?? new ReplayBudget(clock);
     budgets.set(log, this.#budget);
-    this.#budget.members.add(this);
+    if (dependencies.settings.limitsReplay) this.#budget.members.add(this);
   }
 
   /**
@@ -138,7 +142,7 @@ export class ReplayCost {
   #endSnapshot(beganMs: number): void {
     this.#writingSinceMs = null;
     this.#budget.writers.delete(this);
-    this.#budget.charge(beganMs, this.#dependencies.snapshots.costMs);
+    if (this.#budget.members.has(this)) this.#budget.charge(beganMs, this.#dependencies.snapshots.costMs);
     this.#budget.check();
   }
 

@@ -96,6 +96,30 @@ it('the shard of a table is exempt, because it has a policy of its own', async (
   expect(machine.snapshots).toEqual([]);
 });
 
+it("a shard's own snapshot is read ahead while any group of its host applies commands", async () => {
+  const sharedLog = {};
+  const openShard = () =>
+    begin({
+      storage: Object.assign(new MemoryStorage(), { sharedLog }),
+      compactionLimits: shardCompactionLimits,
+    });
+  const [writing, busy] = [await openShard(), await openShard()];
+  writing.machine.chunks = 40;
+  writing.node.trigger({ type: 'CompactionRequested' });
+  await writing.cluster.settle();
+  const beforeMs = spentMs;
+
+  // Each node has a virtual clock of its own, which runs what the node has deferred.
+  for (let command = 0; command < 100; command += 1) {
+    await busy.work(10);
+    await writing.cluster.settle();
+  }
+
+  // No timer has fired, so the snapshot has stayed in the pause after its first four chunks.
+  expect(spentMs - beforeMs - 1000).toBe(36);
+  expect(busy.machine.snapshots).toEqual([]);
+});
+
 it('a slow state machine gets a snapshot after a few entries, and a restart replays only the rest', async () => {
   const { cluster, node, machine, work } = await begin();
 

@@ -12,7 +12,7 @@ import { SNAPSHOT_BYTE_MS, type SnapshotCoordinator } from './snapshot-coordinat
 const BUDGET_MS = 750;
 /** The share of the time that snapshots may take. It bounds the loss of throughput under full load. */
 const MAX_TIME_SHARE = 1 / 6;
-/** The work that a snapshot may do for each millisecond of replay that is added while it is written. */
+/** The work that snapshots may do for each millisecond of replay that is added while they are written. */
 const HURRY_FACTOR = 4;
 /** Several times the cost of an empty snapshot, with its file and its syncs. */
 const MIN_SAVED_MS = 10;
@@ -36,7 +36,8 @@ class ReplayBudget {
 
   add(replayMs: number): void {
     // A snapshot that the commands outrun would leave a long log behind it, however early it has begun.
-    for (const writer of this.writers) writer.hurry(HURRY_FACTOR * replayMs);
+    // The writers share the work, or else a hundred of them would hold up the host's heartbeats.
+    for (const writer of this.writers) writer.hurry((HURRY_FACTOR * replayMs) / this.writers.size);
     this.#uncheckedMs += replayMs;
     if (this.#uncheckedMs >= MIN_SAVED_MS) this.check();
   }

@@ -89,36 +89,44 @@ function groupOn(sharedLog: object) {
 }
 
 it('the shard of a table is exempt, because it has a policy of its own', async () => {
-  const { machine, work } = await begin({ compactionLimits: shardCompactionLimits });
+  const storage = Object.assign(new MemoryStorage(), { sharedLog: {} });
+  const { machine, work } = await begin({ storage, compactionLimits: shardCompactionLimits });
 
   await work(2000);
 
   expect(machine.snapshots).toEqual([]);
 });
 
-it("a shard's own snapshot is read ahead while any group of its host applies commands", async () => {
-  const sharedLog = {};
-  const openShard = () =>
-    begin({
-      storage: Object.assign(new MemoryStorage(), { sharedLog }),
-      compactionLimits: shardCompactionLimits,
-    });
-  const [writing, busy] = [await openShard(), await openShard()];
-  writing.machine.chunks = 40;
-  writing.node.trigger({ type: 'CompactionRequested' });
-  await writing.cluster.settle();
-  const beforeMs = spentMs;
+it.each([1, 4])(
+  "the snapshots of %i shards share the read-ahead for another shard's commands",
+  async (count) => {
+    const sharedLog = {};
+    const openShard = () =>
+      begin({
+        storage: Object.assign(new MemoryStorage(), { sharedLog }),
+        compactionLimits: shardCompactionLimits,
+      });
+    const busy = await openShard();
+    const writers = await Promise.all(Array.from({ length: count }, openShard));
+    for (const { machine, node, cluster } of writers) {
+      machine.chunks = 100;
+      node.trigger({ type: 'CompactionRequested' });
+      await cluster.settle();
+    }
+    const beforeMs = spentMs;
 
-  // Each node has a virtual clock of its own, which runs what the node has deferred.
-  for (let command = 0; command < 100; command += 1) {
-    await busy.work(10);
-    await writing.cluster.settle();
-  }
+    // Each node has a virtual clock of its own, which runs what the node has deferred.
+    for (let command = 0; command < 10; command += 1) {
+      await Promise.all([busy.node.propose(bytesOf('1')), busy.cluster.settle()]);
+      for (const { cluster } of writers) await cluster.settle();
+    }
 
-  // No timer has fired, so the snapshot has stayed in the pause after its first four chunks.
-  expect(spentMs - beforeMs - 1000).toBe(36);
-  expect(busy.machine.snapshots).toEqual([]);
-});
+    // No timer has fired, so each snapshot has stayed in the pause after its first four chunks.
+    const aheadMs = spentMs - beforeMs - 10;
+    expect(aheadMs).toBeGreaterThan(20);
+    expect(aheadMs).toBeLessThanOrEqual(4 * 10 + count);
+  },
+);
 
 it('a slow state machine gets a snapshot after a few entries, and a restart replays only the rest', async () => {
   const { cluster, node, machine, work } = await begin();

@@ -90,7 +90,7 @@ const OTHER_METHODS = new Map<{ name: string; prototype: object }, string>([
   ],
   [
     ClientSession,
-    'close proposeMarkingRetries tracked begin end sendWithRetries throwUnlessUnknown envelope',
+    'close proposeMarkingRetries tracked begin end sendWithRetries throwUnlessUnknown acknowledgedBy envelope',
   ],
 ]);
 

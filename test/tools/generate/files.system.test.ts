@@ -41,7 +41,7 @@ it('formats as Biome does for the repository, with two lines that name the sourc
     "// Generated from spec/machines/door.machine.ts by tools/generate.
     // Do not edit: change the source and run \`npm run generate\`.
 
-    import type { CodeTyped, Pushed } from '../../../spec/events.ts';
+    import type { CodeTyped, Pushed } from '../../spec/events.ts';
     import {
       beep,
       codeIsRight,

@@ -33,7 +33,7 @@ const files = {
   'test/spec/scenarios/scenarios.test.ts': `
     import { readFileSync } from 'node:fs';
     import { describe, expect, test } from 'vitest';
-    import { SafetyViolationError } from '../../../../tools/verification/scenario/scenario-observer.ts';
+    import { SafetyViolationError } from '../../../tools/verification/scenario/scenario-observer.ts';
     const written = readFileSync(new URL('commit.scenario.txt', import.meta.url), 'utf8');
 
     describe('scenarios', () => {

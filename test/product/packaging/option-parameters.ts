@@ -15,6 +15,7 @@ import { repository } from '../../../tools/build/repository.ts';
 
 /** Plain objects that are no options, but data of the node itself. */
 const notOptions: ReadonlySet<string> = new Set([
+  'KeptHistory',
   'Caller',
   'Cancellation',
   'DefinedMachine',

@@ -21,10 +21,7 @@ const MIN_SAVED_MS = 10;
 class ReplayBudget {
   /** The servers whose snapshots this budget requests. */
   readonly members = new Set<ReplayCost>();
-  /**
-   * The servers that are writing a snapshot, also by limits of their own. Unhurried, the snapshots of shards
-   * fall behind while a table is loaded, and the shared log grows to the size of the table.
-   */
+  /** The servers that are writing a snapshot that may be hurried. */
   readonly writers = new Set<ReplayCost>();
   readonly #clock: Clock;
   #uncheckedMs = 0;
@@ -88,6 +85,11 @@ export class ReplayCost {
   /** Null unless a snapshot is being written. */
   #writingSinceMs: number | null = null;
   #isReplaying = false;
+  /**
+   * Whether this or the next snapshot was triggered, as those of shards are. Unhurried, they fall behind
+   * while a table is loaded, and the shared log grows to the size of the table.
+   */
+  #isTriggered = false;
 
   constructor(dependencies: ReplayCostDependencies) {
     const { storage, clock } = dependencies.settings;
@@ -133,15 +135,18 @@ export class ReplayCost {
     this.#isReplaying = !recovery.isDone && server.lastApplied < server.applyingIndex;
     if (server.takingSnapshot !== null) {
       this.#writingSinceMs ??= settings.clock.nowMs();
-      this.#budget.writers.add(this);
+      // A program's own limits may make snapshots due all the time. Hurried, they would crowd out commands.
+      if (settings.limitsReplay || this.#isTriggered) this.#budget.writers.add(this);
     } else if (this.#writingSinceMs !== null) this.#endSnapshot(this.#writingSinceMs);
-    if (addedMs > 0) this.#budget.add(addedMs);
+    // A replay does not lengthen the log, and the snapshots that it hurried would delay the restart.
+    if (addedMs > 0 && !wasReplaying) this.#budget.add(addedMs);
     // No further command may come to trigger the check that had to wait.
     if (wasReplaying && !this.#isReplaying) this.#budget.check();
   }
 
   #endSnapshot(beganMs: number): void {
     this.#writingSinceMs = null;
+    this.#isTriggered = false;
     this.#budget.writers.delete(this);
     if (this.#budget.members.has(this)) this.#budget.charge(beganMs, this.#dependencies.snapshots.costMs);
     this.#budget.check();
@@ -151,6 +156,10 @@ export class ReplayCost {
   compact(): void {
     const { settings, onEvent } = this.#dependencies;
     settings.clock.defer(() => this.isWorthSnapshot && onEvent({ type: 'CompactionRequested' }));
+  }
+
+  noteTrigger(): void {
+    this.#isTriggered = true;
   }
 
   hurry(workMs: number): void {

@@ -284,3 +284,37 @@ it.each([
 
   expect(machine.snapshots).toEqual(snapshots);
 });
+
+it("a snapshot at a group's own limits keeps its pace under load", async () => {
+  const storage = Object.assign(new MemoryStorage(), { sharedLog: {} });
+  const { machine, work } = await begin({ storage, compactionLimits: { maxEntries: 10 } });
+  machine.chunks = 40;
+  const beforeMs = spentMs;
+
+  await work(200);
+
+  // No timer has fired, so the snapshot has stayed in the pause after its first four chunks.
+  expect(spentMs - beforeMs - 200).toBe(4);
+});
+
+it("the replay of one shard does not hurry another shard's snapshot", async () => {
+  const sharedLog = {};
+  const shardOn = (storage: MemoryStorage) => ({
+    storage: Object.assign(storage, { sharedLog }),
+    compactionLimits: shardCompactionLimits,
+  });
+  const disk = new MemoryStorage();
+  const restarting = await begin(shardOn(disk));
+  await restarting.work(100);
+  await restarting.node.stop();
+  const writer = await begin(shardOn(new MemoryStorage()));
+  writer.machine.chunks = 40;
+  writer.node.trigger({ type: 'CompactionRequested' });
+  await writer.cluster.settle();
+  const beforeMs = spentMs;
+
+  await startNode(restarting.cluster, shardOn(new MemoryStorage({ image: disk.crash() })));
+  await writer.cluster.settle();
+
+  expect(spentMs - beforeMs).toBe(100);
+});

@@ -1,6 +1,7 @@
 /** Backs up everything that a node or a cluster of hosts stores, while clients use it. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
+import { NotLeaderError, RequestTimeoutError } from '../../base/errors.ts';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { kindOf } from '../../base/value-kinds.ts';
@@ -75,7 +76,7 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
   const createdMs = environmentOf(source).clock.unixMs();
   const { groups, tables, missing, directory } =
     source instanceof RaftHost
-      ? await dataOf(source, createdMs)
+      ? await dataOf(source, createdMs, allowMissing === true)
       : { groups: new Map([[SHARED_GROUP, source]]), tables: [], missing: [], directory: null };
   if (missing.length > 0 && allowMissing !== true) throw missingGroups(source.id, missing);
   let progress = { item: 'the header', items: -1, totalItems: groups.size + tables.length };
@@ -124,8 +125,8 @@ async function copyGroup(
   }
 }
 
-async function dataOf(host: RaftHost, createdMs: number) {
-  const names = await groupsOfCluster(host);
+async function dataOf(host: RaftHost, createdMs: number, allowMissing: boolean) {
+  const names = await groupsOfCluster(host, allowMissing);
   const groups = new Map<string, RaftNode>();
   // A host that has neither group is outside their cluster. If it opened one, it would found that again.
   const isInCluster = host.hasGroup(DIRECTORY) || host.hasGroup(SHARED_GROUP);
@@ -147,8 +148,18 @@ async function dataOf(host: RaftHost, createdMs: number) {
 /**
  * A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none.
  */
-async function groupsOfCluster({ links, storedGroups }: RaftHost): Promise<readonly string[]> {
-  const ask = (peer: NodeId) => links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, () => []);
+async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<readonly string[]> {
+  const { id, links, storedGroups } = host;
+  const ask = (peer: NodeId) =>
+    links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, (cause: unknown) => {
+      // An earlier release refuses the call.
+      if (allowMissing || cause instanceof NotLeaderError || !links.isReachable(peer)) return [];
+      throw new RequestTimeoutError(
+        `Cannot back up everything on ${id}: ${peer} is connected, but has not listed its groups. ` +
+          'Try again, or set allowMissing (--allow-missing).',
+        'refused',
+      );
+    });
   const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));
   return [...new Set([...storedGroups, ...(others.flat() as string[])])];
 }

@@ -1,7 +1,7 @@
 /** Backs up everything that a node or a cluster of hosts stores, while clients use it. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import { NotLeaderError, RequestTimeoutError } from '../../base/errors.ts';
+import { NotLeaderError } from '../../base/errors.ts';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { kindOf } from '../../base/value-kinds.ts';
@@ -50,7 +50,8 @@ interface NodeInThread {
  * that was acknowledged before this call. `file` is complete or unchanged afterwards.
  *
  * Rejects with BackupFileError if the file cannot be written, with InvalidOptionsError if data would be left
- * out, and with the errors of `read`. See docs/library/backup.md.
+ * out, with NotLeaderError if another host does not list its groups, and with the errors of `read`. See
+ * docs/library/backup.md.
  */
 export async function backUp(
   source: RaftHost | Pick<RaftNode, 'reconfigure'>,
@@ -153,11 +154,11 @@ async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<r
   const ask = (peer: NodeId) =>
     links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, (cause: unknown) => {
       // An earlier release refuses the call.
-      if (allowMissing || cause instanceof NotLeaderError || !links.isReachable(peer)) return [];
-      throw new RequestTimeoutError(
-        `Cannot back up everything on ${id}: ${peer} is connected, but has not listed its groups. ` +
-          'Try again, or set allowMissing (--allow-missing).',
-        'refused',
+      if (allowMissing || cause instanceof NotLeaderError) return [];
+      // With this class, `raftchart admin` goes on to the next host. The fault may be this one's.
+      throw new NotLeaderError(
+        `Cannot back up everything on ${id}: ${peer} was connected, but has not listed its groups. ` +
+          'Try again, or use another host.',
       );
     });
   const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));

@@ -3,7 +3,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { QueueFullError } from '../../../runtime/base/errors.ts';
 import { connect, openTable as openRemoteTable } from '../../../runtime/entry-points/client.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
@@ -146,15 +145,17 @@ it('a group on other hosts is not left out silently, and their backups can be co
   expect(await whenPossible(() => openMap(restored, 'notes').get('key'))).toBe('value');
 });
 
-it('a backup is refused while a connected host fails to list its groups', async () => {
+it('a backup is refused if a host is lost before it has listed its groups', async () => {
   const [h1, h2] = (await (await LibraryCluster.prepare('h1', 'h2')).hosts()) as [RaftHost, RaftHost];
   await h2.openGroup('own', { members: ['h2'] });
   await whenPossible(() => openMap(h1, 'settings').set('colour', 'green'));
 
-  h2.links.calls.handle('groups', () => Promise.reject(new QueueFullError('h2 is busy.')));
+  h2.links.calls.handle('groups', () => h2.close().then(() => new Uint8Array(0)));
 
-  await expect(backUp(h1, newFile())).rejects.toThrow('h2 is connected, but has not listed its groups');
-  await whenPossible(() => backUp(h1, newFile(), { allowMissing: true }));
+  await expect(backUp(h1, newFile())).rejects.toMatchObject({
+    name: 'NotLeaderError',
+    message: expect.stringContaining('h2 was connected, but has not listed its groups'),
+  });
 });
 
 it('the directory of one survivor restores everything but a byte-level state machine, which is named', async () => {

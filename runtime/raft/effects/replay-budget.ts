@@ -138,7 +138,7 @@ export class ReplayCost {
       // A program's own limits may make snapshots due all the time. Hurried, they would crowd out commands.
       if (settings.limitsReplay || this.#isTriggered) this.#budget.writers.add(this);
     } else if (this.#writingSinceMs !== null) this.#endSnapshot(this.#writingSinceMs);
-    // A replay does not lengthen the log, and the snapshots that it hurried would delay the restart.
+    // Snapshots that were hurried by a replay would delay the restart.
     if (addedMs > 0 && !wasReplaying) this.#budget.add(addedMs);
     // No further command may come to trigger the check that had to wait.
     if (wasReplaying && !this.#isReplaying) this.#budget.check();

@@ -76,6 +76,8 @@ const projects = [
  * started last. Projects start in the order of their names.
  */
 const longFiles = [
+  'verify/whole-tree',
+  'search/deep-search',
   'variants/variants',
   'model/paths',
   'kit/commands/new-projects',
@@ -89,6 +91,11 @@ const longFiles = [
   'simulate/hosts',
   'explore/closed',
   'simulate/sample',
+  'simulate/histories',
+  'simulate/slow',
+  'simulate/actors',
+  'simulate/deploys',
+  'proof/needed-conditions',
   'contracts/storage',
   'api/kv-responses',
 ];

@@ -76,6 +76,8 @@ export class OrderedEffects implements StepEffects {
   #writing: SaveBatch | null = null;
   /** The log is durable up to here. Only an assertion uses it. */
   #durableIndex: number;
+  /** The term as of the last write that has ended, or 0. Only that assertion uses it. */
+  #durableTerm = 0;
   /** Never reset. A write that ends afterwards releases no message, and reports nothing to the core. */
   #stopped = false;
   /** Whether the core has been notified that the disk is full. Meanwhile `#retryWrites` runs periodically. */
@@ -300,6 +302,7 @@ export class OrderedEffects implements StepEffects {
     this.#writing = null;
     // A write on a full disk reports the index 0.
     this.#durableIndex = saved.index || this.#durableIndex;
+    this.#durableTerm = saved.currentTerm;
     // Release before `onSaved` steps the core, or else the messages of that step would overtake these. A
     // leader that gets a follower's responses out of order sends entries again that were never lost.
     const released = this.#held;
@@ -310,7 +313,12 @@ export class OrderedEffects implements StepEffects {
   }
 
   #release(held: readonly HeldSend[]): void {
-    for (const { to, message } of held) this.#sendDurable(to, message);
+    try {
+      for (const { to, message } of held) this.#sendDurable(to, message);
+    } catch (cause) {
+      // No step is running, so nothing else would stop the server after a broken invariant.
+      this.#fail(cause);
+    }
   }
 
   #sendDurable(to: NodeId, message: ServerMessage): void {
@@ -318,7 +326,10 @@ export class OrderedEffects implements StepEffects {
     // core sent the message. Only the order of the writes ensures that, so it is not checked here.
     const index = claimedIndex(message);
     const isDurable = index === Number.POSITIVE_INFINITY || index <= this.#durableIndex;
-    assert(isDurable, 'a message acknowledges only entries that are durable');
+    // A later leader may have replaced the entries while the response waited, and shortened the log. That is
+    // as safe as if the response had left before, and the network had delayed it.
+    const isStale = message.term < this.#durableTerm;
+    assert(isDurable || isStale, 'a message acknowledges only entries that are durable');
     this.#transport.send(to, message);
   }
 

@@ -6,6 +6,8 @@ import type {
   ServerMessage,
   Term,
 } from '../../../generated/vocabulary.ts';
+import { assertionListeners } from '../../../runtime/base/assert.ts';
+import { BrokenInvariantError } from '../../../runtime/base/errors.ts';
 import { type EffectHandlers, OrderedEffects } from '../../../runtime/raft/effects/ordered-effects.ts';
 import { OrderedSaves } from '../../../runtime/raft/effects/ordered-saves.ts';
 import { MemoryStorage } from '../../../runtime/raft/storage/memory-storage.ts';
@@ -150,4 +152,31 @@ it('a disk that fails between two writes stops the server, not its process', () 
   lookForRoom();
 
   expect(failures).toEqual([cause]);
+});
+
+it('a response is still sent if a later leader shortens the log in the same write (§5.3)', () => {
+  const { storage, effects, sent, failures } = fullServer();
+  storage.isFull = false;
+  const response = { ...matching(11), term: 1 as Term };
+  effects.saveEntries(entries(11, 1));
+  effects.send(peer, response);
+
+  effects.saveTermAndVote(2 as Term, null);
+  effects.saveEntries(entries(10, 1, { term: 2 }));
+  effects.flush();
+
+  expect({ sent, failures }).toEqual({ sent: [response], failures: [] });
+});
+
+it('a response that claims more than the disk has stops the server instead of being sent', () => {
+  const { storage, effects, sent, failures } = fullServer();
+  storage.isFull = false;
+  // The setup of these tests would otherwise count the assertion as a failure.
+  assertionListeners.clear();
+  effects.saveEntries(entries(11, 1));
+  effects.send(peer, { ...matching(12), term: 1 as Term });
+
+  effects.flush();
+
+  expect({ sent, failures }).toEqual({ sent: [], failures: [expect.any(BrokenInvariantError)] });
 });

@@ -33,6 +33,7 @@ export class ChartTimers {
   /** How long the latest vote of another server took to arrive, and the term after that election. */
   #lateVote = { ms: 0, nextTerm: 0 };
   #writeBeganMs = 0;
+  #isClosed = false;
 
   constructor(clock: Clock, random: Random, lengths: TimerLengths, expire: (event: TimerEvent) => void) {
     this.#clock = clock;
@@ -68,6 +69,8 @@ export class ChartTimers {
   start(timer: TimerName): void;
   start(timer: FollowerTimer, follower: NodeId): void;
   start(timer: TimerName | FollowerTimer, follower?: NodeId): void {
+    // A disk error can stop the server in the middle of a step, which then goes on.
+    if (this.#isClosed) return;
     if (follower === undefined) this.#own.start(timer as TimerName);
     else this.#of(follower).start(timer as FollowerTimer);
   }
@@ -88,6 +91,7 @@ export class ChartTimers {
   }
 
   close(): void {
+    this.#isClosed = true;
     for (const timers of [this.#own, ...this.#followers.values()]) timers.close();
   }
 

@@ -97,7 +97,7 @@ export class OrderedEffects implements StepEffects {
     this.#snapshots = snapshots;
     this.#applier = applier;
     this.#saves = new OrderedSaves(image);
-    this.#durableIndex = image.log.at(-1)?.index ?? image.snapshot?.lastIncludedIndex ?? 0;
+    this.#durableIndex = Math.max(image.log.at(-1)?.index ?? 0, image.snapshot?.lastIncludedIndex ?? 0);
   }
 
   saveTermAndVote(currentTerm: Term, votedFor: NodeId | null): void {

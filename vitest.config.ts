@@ -44,6 +44,7 @@ const projects = [
       'tools/verification/torture',
     ),
     globalSetup: [bundledServer, bundledThread, externalPrograms],
+    setupFiles: assertions,
   },
   {
     name: 'system:runtime',

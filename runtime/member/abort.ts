@@ -14,7 +14,9 @@ export class AbortError extends RaftError {
   override readonly name = 'AbortError';
   constructor(cause: unknown, outcome: Outcome) {
     const advice =
-      outcome === 'refused' ? 'Nothing was changed.' : 'It may take effect: read before you retry it.';
+      outcome === 'refused'
+        ? 'Nothing was changed.'
+        : 'It may still take effect, so retry only if it is idempotent.';
     super(`The call was aborted by its signal. ${advice}`, { cause, outcome });
   }
 }

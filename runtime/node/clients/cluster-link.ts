@@ -370,5 +370,5 @@ const queryGivenUp = () =>
 const connectionLost = (mayHaveRun: boolean) =>
   new (mayHaveRun ? MemberLeftError : OutcomeUnknownError)(
     'The connection to the member was lost before the command completed, so it may still take effect. ' +
-      'Check whether it did before you try again.',
+      'Retry only if it is idempotent.',
   );

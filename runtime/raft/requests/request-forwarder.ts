@@ -259,7 +259,7 @@ export class RequestForwarder {
     request.fail(
       new OutcomeUnknownError(
         `The command was forwarded to ${leaderId}, which lost leadership or the connection before it responded. It ` +
-          'may still take effect: read before you retry it.',
+          'may still take effect, so retry only if it is idempotent.',
       ),
     );
   }

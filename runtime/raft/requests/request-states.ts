@@ -250,8 +250,8 @@ export function timeoutOf({ state, kind }: ClientRequest, Timeout = RequestTimeo
     );
   }
   return new Timeout(
-    `The outcome of the command is unknown: ${delay} before the deadline. It may still take effect: read before ` +
-      'you retry it.',
+    `The outcome of the command is unknown: ${delay} before the deadline. It may still take effect, ` +
+      'so retry only if it is idempotent.',
     'unknown',
   );
 }

@@ -1,4 +1,4 @@
-/** Measures the restart of a host that was killed while it loaded a table. */
+/** Measures the restart of a host that was killed right after it loaded a table. */
 
 import { cpSync } from 'node:fs';
 import { WorkerProcess } from '../verification/torture/worker-process.ts';

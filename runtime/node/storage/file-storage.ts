@@ -148,7 +148,7 @@ export class FileStorage implements Storage {
   }
 
   write(batch: SaveBatch): Promise<void> | void {
-    const opened = this.#openFiles();
+    const opened = this.#filesForWrite();
     try {
       assertCoveredBySnapshot(batch.logStart, this.#snapshots.metadata);
       const { termAndVote, logStart } = batch;
@@ -263,7 +263,7 @@ export class FileStorage implements Storage {
   }
 
   /** Returns the open files. Throws if another write is in progress. */
-  #openFiles(): Opened {
+  #filesForWrite(): Opened {
     const opened = this.#healthy();
     if (this.#pendingWrite === null) return opened;
     throw new BrokenInvariantError(

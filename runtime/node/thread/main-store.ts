@@ -50,6 +50,7 @@ export class MainStore implements MapStore {
     let isClosed = false;
     const pass = async () => {
       while (!isClosed) {
+        // The call fails once the node has stopped, or its thread has ended.
         const changes = await this.#call('nextChanges', followed).catch(() => null);
         if (changes === null) return reader.stopped?.();
         const real = changes.filter(({ key }) => key !== END_OF_LISTING);

@@ -32,7 +32,7 @@ export interface EntryApplierDependencies {
   readonly onApplied: (event: EntriesApplied) => void;
   /**
    * Stops the node without applying the entry on which the state machine threw. `cause` is a
-   * CommandFailedError or an OutdatedProgramError.
+   * CommandFailedError, an OutdatedProgramError, a ReplayDivergedError, or an error of the storage.
    */
   readonly onFailure: (cause: unknown) => void;
 }
@@ -169,7 +169,7 @@ export class EntryApplier {
     return `the commands of the entries ${this.#lastIndex - length + 1} to ${this.#lastIndex}`;
   }
 
-  /** Returns false if the command needs another slice. Throws CommandFailedError or OutdatedProgramError. */
+  /** Returns false if the command needs another slice. Throws ShortageError, or what `onFailure` gets. */
   #applyNext(): boolean {
     const entries = defined(this.#waiting[0]);
     const entry = defined(entries[this.#appliedOfFirst]);
@@ -200,7 +200,10 @@ export class EntryApplier {
     return noResult;
   }
 
-  /** Returns null if the command has not finished. */
+  /**
+   * Returns null if the command has not finished. Reading `command` may load it from the disk and throw
+   * ShortageError. That must happen outside the `try`, which would make a passing shortage stop the node.
+   */
   #resultOf({ index, command }: LogEntry): MachineResult | null {
     this.#hasRunCommand = true;
     let returned: unknown;

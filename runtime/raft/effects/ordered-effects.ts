@@ -143,6 +143,7 @@ export class OrderedEffects implements StepEffects {
   /**
    * Holds the message until what it claims is durable. Otherwise a server could grant a vote or
    * acknowledge entries, crash, and forget them: it could vote twice in a term, or lose a committed entry.
+   * Most responses to AppendEntries wait for all earlier writes, to stay in order: see `awaitedIndex`.
    */
   send(to: NodeId, message: ServerMessage): void {
     const index = awaitedIndex(message);
@@ -237,8 +238,9 @@ export class OrderedEffects implements StepEffects {
   }
 
   /**
-   * A full disk and a shortage are recoverable: the contents are intact, and the batch is retried. Any other
-   * error is fatal, and so is DiskFullError for a batch that needs no space.
+   * Two errors leave the contents intact. After ShortageError, the write is repeated, and all later writes
+   * wait. After DiskFullError, the entries wait for space, while votes can still be saved. Any other error is
+   * fatal, and so is DiskFullError for a batch that needs no space.
    */
   #failWrite(ordered: OrderedBatch, cause: unknown): void {
     if (!this.#stopped && cause instanceof ShortageError)

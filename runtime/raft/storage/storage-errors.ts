@@ -165,7 +165,7 @@ export class StorageFailedError extends RaftError {
   override readonly name = 'StorageFailedError';
 }
 
-/** A file could not be opened or read during a shortage. The storage still works: repeat the call later. */
+/** A call has failed during a shortage. The storage still works: repeat the call later. */
 export class ShortageError extends StorageFailedError {
   constructor(action: string, cause: unknown) {
     super(`Cannot ${action}: ${messageOf(cause)}. Free some file descriptors, memory or space.`, { cause });

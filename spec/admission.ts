@@ -161,7 +161,7 @@ export type AdmissionEvent =
 export type Access = 'full' | 'guest' | 'outsider';
 
 /** Why two servers do not connect. A lost disk is named from the view of the server that decides. */
-export type Refusal = 'stranger' | 'ownDiskLost' | 'peerDiskLost';
+export type Refusal = 'foreignPeer' | 'ownDiskLost' | 'peerDiskLost';
 
 export type StopReason = 'lostDisk' | 'removed' | 'forced';
 

@@ -23,13 +23,13 @@ import {
   ownDiskIsLost,
   peerDiskIsLost,
   peerIsBelieved,
-  peerIsStranger,
+  peerIsForeign,
   peerMayJoin,
   peerWasForcedFromHere,
   recordPeer,
+  refuseForeignPeer,
   refuseOwnDisk,
   refusePeerDisk,
-  refuseStranger,
   removalIsProved,
   reportMismatch,
   stopAsLost,
@@ -42,9 +42,9 @@ import type { Admission, StepEffects } from './role.ts';
 
 export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects: StepEffects): boolean {
   // Their logs may have different entries with the same index and term.
-  if (peerIsStranger(admission, event)) {
+  if (peerIsForeign(admission, event)) {
     effects.took(first.admissionOnPeerMet);
-    refuseStranger(admission, event, effects);
+    refuseForeignPeer(admission, event, effects);
     reportMismatch(admission, event, effects);
     return false;
   }
@@ -99,7 +99,7 @@ export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects
   // For example, a removed founder has started with an empty directory.
   if (logsCompete(admission, event)) {
     effects.took(first.admissionOnPeerMet + 8);
-    refuseStranger(admission, event, effects);
+    refuseForeignPeer(admission, event, effects);
     reportMismatch(admission, event, effects);
     return false;
   }

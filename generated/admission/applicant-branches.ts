@@ -23,7 +23,7 @@ export const applicantBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['inheritDisks'],
     looksAgain: false,
-    why: 'The server stays blank, so that it is no stranger to that history.',
+    why: 'The server stays blank, so that it is not foreign to that history.',
     citation: '',
   },
   {

@@ -34,7 +34,7 @@ export function applicantOnReplicationBegan(
     enterMember(admission, effects);
     return false;
   }
-  // The server stays blank, so that it is no stranger to that history.
+  // The server stays blank, so that it is not foreign to that history.
   if (peerAwaitsId(admission, event)) {
     effects.took(first.applicantOnReplicationBegan + 1);
     inheritDisks(admission, event, effects);

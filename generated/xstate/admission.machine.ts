@@ -9,8 +9,8 @@ export const admission = createMachine({
     PeerMet: [
       {
         description: 'Their logs may have different entries with the same index and term.',
-        guard: 'peerIsStranger',
-        actions: ['refuseStranger', 'reportMismatch'],
+        guard: 'peerIsForeign',
+        actions: ['refuseForeignPeer', 'reportMismatch'],
       },
       {
         description: 'This server has forgotten its vote.',
@@ -50,7 +50,7 @@ export const admission = createMachine({
       {
         description: 'For example, a removed founder has started with an empty directory.',
         guard: 'logsCompete',
-        actions: ['refuseStranger', 'reportMismatch'],
+        actions: ['refuseForeignPeer', 'reportMismatch'],
       },
       {
         description:
@@ -136,7 +136,7 @@ export const admission = createMachine({
             actions: ['inheritDisks', 'adoptHistory'],
           },
           {
-            description: 'The server stays blank, so that it is no stranger to that history.',
+            description: 'The server stays blank, so that it is not foreign to that history.',
             guard: 'peerAwaitsId',
             actions: ['inheritDisks'],
           },

@@ -35,16 +35,16 @@ import {
   peerHasSameData,
   peerIsBelieved,
   peerIsForcing,
-  peerIsStranger,
+  peerIsForeign,
   peerMayJoin,
   peerWasForcedFromHere,
   recordPeer,
+  refuseForeignPeer,
   refuseForMajority,
   refuseForRival,
   refuseForSibling,
   refuseOwnDisk,
   refusePeerDisk,
-  refuseStranger,
   removalIsProved,
   reportMismatch,
   showForcing,
@@ -79,7 +79,7 @@ const admissions = setup({
     isInvited: liftGuard(isInvited),
     lacksRestore: liftGuard(lacksRestore),
     clusterExists: liftGuard(clusterExists),
-    peerIsStranger: liftGuard(peerIsStranger),
+    peerIsForeign: liftGuard(peerIsForeign),
     ownDiskIsLost: liftGuard(ownDiskIsLost),
     peerDiskIsLost: liftGuard(peerDiskIsLost),
     bothAreMembers: liftGuard(bothAreMembers),
@@ -115,7 +115,7 @@ const admissions = setup({
     admitFully: liftAction(admitFully),
     admitAsGuest: liftAction(admitAsGuest),
     admitAsOutsider: liftAction(admitAsOutsider),
-    refuseStranger: liftAction(refuseStranger),
+    refuseForeignPeer: liftAction(refuseForeignPeer),
     refuseOwnDisk: liftAction(refuseOwnDisk),
     refusePeerDisk: liftAction(refusePeerDisk),
     reportMismatch: liftAction(reportMismatch),
@@ -200,7 +200,7 @@ export const admissionMachine = admissions.createMachine({
         ReplicationBegan: [
           /** It takes the id before the data, so no other history can overwrite that. */
           { guard: 'leaderNamesHistory', target: 'member', actions: ['inheritDisks', 'adoptHistory'] },
-          /** The server stays blank, so that it is no stranger to that history. */
+          /** The server stays blank, so that it is not foreign to that history. */
           { guard: 'peerAwaitsId', actions: 'inheritDisks' },
           /** The disks tell later which leaders have written its log. */
           { actions: ['inheritDisks', 'noteData'] },
@@ -249,7 +249,7 @@ export const admissionMachine = admissions.createMachine({
   on: {
     PeerMet: [
       /** Their logs may have different entries with the same index and term. */
-      { guard: 'peerIsStranger', actions: ['refuseStranger', 'reportMismatch'] },
+      { guard: 'peerIsForeign', actions: ['refuseForeignPeer', 'reportMismatch'] },
       /** This server has forgotten its vote. */
       { guard: 'ownDiskIsLost', actions: 'refuseOwnDisk' },
       /** The peer has forgotten its vote. */
@@ -265,7 +265,7 @@ export const admissionMachine = admissions.createMachine({
       /** The groups that the two hosts share go on working. */
       { guard: and(['logsCompete', 'isHost']), actions: ['recordPeer', 'admitAsOutsider', 'reportMismatch'] },
       /** For example, a removed founder has started with an empty directory. */
-      { guard: 'logsCompete', actions: ['refuseStranger', 'reportMismatch'] },
+      { guard: 'logsCompete', actions: ['refuseForeignPeer', 'reportMismatch'] },
       /** Nothing is wrong: both wait to be added, or a host runs only groups of the application. */
       { actions: ['recordPeer', 'admitAsOutsider'] },
     ],

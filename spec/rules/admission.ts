@@ -10,7 +10,7 @@ import type {
 } from '../admission.ts';
 import type { NodeId } from '../vocabulary.ts';
 import {
-  areStrangers,
+  areForeign,
   awaitsLeader,
   cardOf,
   descendsFrom,
@@ -53,7 +53,7 @@ export function isInvited(state: AdmissionState, { local, peer }: Meeting): bool
 /** This server is empty, although the peer's cluster was restored or forced, and refuses it. */
 export function lacksRestore(state: AdmissionState, { local, peer }: Meeting): boolean {
   const isEmpty = state.isBlank && !state.isRestored && !state.waitsForRestore;
-  return isEmpty && isSuccessor(peer) && areStrangers(cardOf(state, local), peer);
+  return isEmpty && isSuccessor(peer) && areForeign(cardOf(state, local), peer);
 }
 
 /**
@@ -68,8 +68,8 @@ export function clusterExists(state: AdmissionState, { peer }: Meeting): boolean
 }
 
 /** The two have different histories, or would found different ones. */
-export function peerIsStranger(state: AdmissionState, { local, peer }: Meeting): boolean {
-  return areStrangers(cardOf(state, local), peer);
+export function peerIsForeign(state: AdmissionState, { local, peer }: Meeting): boolean {
+  return areForeign(cardOf(state, local), peer);
 }
 
 /** The peer has recorded another disk for this server. */
@@ -82,7 +82,7 @@ export function peerDiskIsLost(state: AdmissionState, { local, peer }: Meeting):
   return hasLostDisk(peer, cardOf(state, local));
 }
 
-/** Both know their history. If they are no strangers, it is the same. */
+/** Both know their history. Unless they are foreign to each other, it is the same. */
 export function bothAreMembers(state: AdmissionState, { peer }: Meeting): boolean {
   return hasHistory(state) && hasHistory(peer);
 }
@@ -117,7 +117,7 @@ export function isHost(_state: AdmissionState, { local }: Meeting): boolean {
 
 /**
  * The peer is a member that leads this server, which has no entries yet. A founder is invited instead. A host
- * that is added to a group of a restored cluster takes the id too, or it would be a stranger once it has
+ * that is added to a group of a restored cluster takes the id too, or it would be foreign once it has
  * data.
  */
 export function leaderNamesHistory(state: AdmissionState, { local, peer }: Meeting): boolean {
@@ -141,7 +141,7 @@ export function isUnnamed(state: AdmissionState): boolean {
  * disk learns of its loss. But a restored one may have met a member that is left from an earlier restore.
  */
 export function peerIsBelieved(state: AdmissionState, { local, peer }: Meeting): boolean {
-  if (hasHistory(state)) return hasHistory(peer) && !areStrangers(cardOf(state, local), peer);
+  if (hasHistory(state)) return hasHistory(peer) && !areForeign(cardOf(state, local), peer);
   return !(state.isRestored && hasHistory(peer));
 }
 
@@ -154,12 +154,12 @@ export function peerWasForcedFromHere(state: AdmissionState, { peer }: Meeting):
 
 /** A founder with an empty disk or an old copy lists the members of a time before this server was added. */
 export function removalIsProved(state: AdmissionState, event: RemovalReported): boolean {
-  return event.isLater && !peerIsStranger(state, event) && peerIsBelieved(state, event);
+  return event.isLater && !peerIsForeign(state, event) && peerIsBelieved(state, event);
 }
 
 /** The peer could help this server to elect a leader. An empty replacement or a wiped member cannot. */
 export function peerHasSameData(state: AdmissionState, event: Meeting): boolean {
-  if (peerIsStranger(state, event) || peerDiskIsLost(state, event)) return false;
+  if (peerIsForeign(state, event) || peerDiskIsLost(state, event)) return false;
   return hasHistory(event.peer) || event.peer.hasEntries;
 }
 
@@ -268,8 +268,8 @@ export function admitAsOutsider(_state: AdmissionState, _event: unknown, effects
 }
 
 /** Neither records the other's disk. That would lock out its successor under the same name. */
-export function refuseStranger(_state: AdmissionState, _event: unknown, effects: AdmissionEffects): void {
-  effects.refuse('stranger');
+export function refuseForeignPeer(_state: AdmissionState, _event: unknown, effects: AdmissionEffects): void {
+  effects.refuse('foreignPeer');
 }
 
 /** The server goes on to describe its disk, so that the peer reports the loss to both operators. */

@@ -77,8 +77,8 @@ export function haveSameHistory(one: Card, other: Card): boolean {
   return disks.length <= 1 || haveSameElectors(one, other);
 }
 
-/** Strangers do not connect, and do not believe each other. */
-export function areStrangers(one: Card, other: Card): boolean {
+/** Servers that are foreign to each other do not connect, and do not believe each other. */
+export function areForeign(one: Card, other: Card): boolean {
   if (hasHistory(one) && hasHistory(other)) return !haveSameHistory(one, other);
   if (mayBeAdded(one, other) || mayBeAdded(other, one)) return false;
   if (isSuccessor(one) !== isSuccessor(other)) return true;
@@ -108,7 +108,7 @@ export function awaitsLeader(server: Card, member: Card): boolean {
 /** Whether the server belongs to the member's cluster, although it has not learned the id yet. */
 export function invites(member: Card, server: Card): boolean {
   if (!hasHistory(member) || member.phase === 'forcing') return false;
-  if (areStrangers(member, server) || !plansAgree(member, server)) return false;
+  if (areForeign(member, server) || !plansAgree(member, server)) return false;
   // A wiped member has forgotten its vote and its entries.
   if (hasLostDisk(server, member)) return false;
   // A removed founder that starts with an empty directory is no longer listed.

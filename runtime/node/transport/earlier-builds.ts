@@ -70,7 +70,7 @@ const mayJoin = (server: Standing, peer: Standing) =>
 const predates = (server: Standing, { history }: Standing) =>
   server.isOldJoiner && history?.origin === 'founded' && !descendsFrom(history, NO_ID);
 
-/** A stranger must not end the time for a rollback. A server that is blank or has an id needs none. */
+/** A foreign peer must not end the time for a rollback. A server that is blank or has an id needs none. */
 export const mayLearnVersionFrom = (admission: Admission, reply: Greeting): boolean =>
   admission.state.isBlank || admission.history !== null || conflictWith(admission, reply) === null;
 

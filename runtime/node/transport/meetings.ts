@@ -109,7 +109,7 @@ export class Meetings {
     const { greeting, card } = link;
     link.isReplicating = false;
     if (card !== null) link.decision = admission.meet(card);
-    else if (earlier.conflictWith(admission, greeting) !== null) link.decision = { refusal: 'stranger' };
+    else if (earlier.conflictWith(admission, greeting) !== null) link.decision = { refusal: 'foreignPeer' };
     else link.decision = { access: earlier.accessOf(admission, greeting) };
     if (card !== null && link.decision.isMismatch) this.#report(card, link.address);
     else if (card !== null) this.#mismatches.delete(greeting.from);
@@ -163,7 +163,11 @@ export class Meetings {
   }
 
   /** Call this if a handshake has failed with a conflict. The chart meets the peer all the same. */
-  async noteStranger(kind: earlier.Conflict, greeting: earlier.Greeting, address: PeerAddress | undefined) {
+  async noteForeignPeer(
+    kind: earlier.Conflict,
+    greeting: earlier.Greeting,
+    address: PeerAddress | undefined,
+  ) {
     const card = await this.probe(greeting.from, address);
     const told = earlier.cardIn(this.#options.admission, greeting);
     if (card === null) this.#options.admission.meet(told);

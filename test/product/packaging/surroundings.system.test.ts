@@ -27,11 +27,11 @@ const program = `
     await table.set('pear', 'table');
     console.log(await table.get('pear'));
     await host.close();
-    const hosted = await openNodeInThread(optionsOf('thread'));
-    await openMap(hosted, 'prices').set('pear', 'thread');
-    console.log(await openMap(hosted, 'prices').get('pear'));
-    console.log(await hosted.transferLeadership('n2').catch((error) => error instanceof RaftError));
-    await hosted.close();
+    const threadNode = await openNodeInThread(optionsOf('thread'));
+    await openMap(threadNode, 'prices').set('pear', 'thread');
+    console.log(await openMap(threadNode, 'prices').get('pear'));
+    console.log(await threadNode.transferLeadership('n2').catch((error) => error instanceof RaftError));
+    await threadNode.close();
   }
   main().catch(({ message }) => console.log(message));`;
 

@@ -10,7 +10,7 @@ import { optionParameters } from './option-parameters.ts';
 const machine = { apply: () => new Uint8Array(0), query: () => new Uint8Array(0) };
 const job = () => 1;
 let local: raftchart.RaftNode;
-let hosted: raftchart.HostedNode;
+let threadNode: raftchart.HostedNode;
 let host: raftchart.RaftHost;
 let table: raftchart.Table<number>;
 
@@ -19,11 +19,11 @@ type Call = (options: never) => unknown;
 
 const calls: Readonly<Record<string, Call>> = {
   'ApiServer.start': (options) => raftchart.ApiServer.start(options),
-  'HostedNode.close': (options) => hosted.close(options),
-  'HostedNode.reconfigure': (options) => hosted.reconfigure([options]),
-  'HostedNode.whileLeading': (options) => hosted.whileLeading(job, options),
+  'HostedNode.close': (options) => threadNode.close(options),
+  'HostedNode.reconfigure': (options) => threadNode.reconfigure([options]),
+  'HostedNode.whileLeading': (options) => threadNode.whileLeading(job, options),
   'LiveTrace.watch': (options) => new raftchart.LiveTrace().watch({} as never, options),
-  'MainLocks.request': (options) => hosted.locks.request('a', options, job),
+  'MainLocks.request': (options) => threadNode.locks.request('a', options, job),
   'Locks.query': (options) => local.locks.query('a', options),
   'Locks.request': (options) => local.locks.request('a', options, job),
   'RaftHost.close': (options) => host.close(options),
@@ -95,7 +95,7 @@ it('an unknown option is refused by every public function that has options, and 
   onTestFinished(() => cluster.stop());
   await cluster.start();
   local = cluster.node('n1');
-  hosted = await (await ThreadNodes.prepare('n1')).open('n1');
+  threadNode = await (await ThreadNodes.prepare('n1')).open('n1');
   const hosts = await OpenedHosts.open();
   host = hosts.host('h1');
   [table] = await hosts.table<number>('a', { splitBy: 'range' });

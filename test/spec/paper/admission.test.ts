@@ -107,10 +107,10 @@ test.each([
     'another history',
     {},
     { ...member, history: { ...founded, id: 'h2' } },
-    ['refuse stranger', 'reportMismatch'],
+    ['refuse foreignPeer', 'reportMismatch'],
   ],
   ['a wiped member', { disks: disks('a0', 'b1') }, founder, ['refuse peerDiskLost']],
-  ['a removed founder', { listsPeer: false }, founder, ['refuse stranger', 'reportMismatch']],
+  ['a removed founder', { listsPeer: false }, founder, ['refuse foreignPeer', 'reportMismatch']],
   [
     'a host with a directory of its own',
     { isHost: true, listsPeer: false },
@@ -191,7 +191,7 @@ test('a restore, which may be a rehearsal, does not hold up a founder that has d
 
 test.each([
   ['the same disks', 'c0', 'admit full'],
-  ['other disks', 'c1', 'refuse stranger'],
+  ['other disks', 'c1', 'refuse foreignPeer'],
 ])(
   'a member without an id meets one of its founders whose history has no past, and knows %s',
   (_, disk, expected) => {
@@ -201,7 +201,7 @@ test.each([
 
 test.each([
   ['no common disk', 'x0', 'admit full'],
-  ['another disk', 'c1', 'refuse stranger'],
+  ['another disk', 'c1', 'refuse foreignPeer'],
 ])('an upgraded host without a log meets a host with an id, and knows %s', (_, disk, expected) => {
   const { meet } = server({ isUnnamed: true }, { isHost: true, hasLog: false, disks: disks('a0', disk) });
 
@@ -210,8 +210,8 @@ test.each([
 
 test.each([
   ['has joined it', {}, '', 'admit full'],
-  ['it does not list', { listsPeer: false }, '', 'refuse stranger'],
-  ['has founded the former cluster', {}, 'abc', 'refuse stranger'],
+  ['it does not list', { listsPeer: false }, '', 'refuse foreignPeer'],
+  ['has founded the former cluster', {}, 'abc', 'refuse foreignPeer'],
 ])('a forced member meets one without an id that %s', (_, own, plan, expected) => {
   const local = { ...own, plan: 'forced', disks: disks('a0', 'b0') };
   const { meet } = server({ ...ofMember, history: forcedFrom('') }, local);

@@ -115,7 +115,7 @@ export class ActorEvents {
       }),
       hasOtherValues: this.#hasOtherValues,
       unoffered: this.#unoffered,
-      doubts: [...misspelt, ...[...this.#openReasons].map(([problem, fix]) => ({ problem, fix }))],
+      openReasons: [...misspelt, ...[...this.#openReasons].map(([problem, fix]) => ({ problem, fix }))],
       assumptions: [...this.#assumptions],
       machines: new Map([[actor, [...this.#ofMachines.keys()]]]),
     };

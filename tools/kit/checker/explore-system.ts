@@ -34,7 +34,7 @@ export interface SystemExploration {
   readonly distinct: number;
   readonly seconds: number;
   /** Why the verdict is 'open'. Otherwise empty. */
-  readonly doubts: readonly OpenReason[];
+  readonly openReasons: readonly OpenReason[];
   /**
    * The bounds and assumptions under which no violation was found, one sentence each. For a violation, the
    * line of `values` that lists the invented values of its run.
@@ -60,7 +60,7 @@ export function exploreSystem(given: System, limits: Limits): SystemExploration 
       verdict: 'unsafe',
       ...counterexample,
       ...statistics(),
-      doubts: [],
+      openReasons: [],
       gaps: [],
       bounds,
       coverage: null,
@@ -78,7 +78,7 @@ export function exploreSystem(given: System, limits: Limits): SystemExploration 
   const missing = missingFieldsIn(found, behaviour);
   // Otherwise a state that the search has not reached may have the field.
   if (others.length === 0) reject(missing);
-  const doubts = [...missing, ...others];
+  const openReasons = [...missing, ...others];
   const second = inputs.hasOtherValues && isExhaustive(found) ? searchExtremes(given, found, limits) : null;
   if (second?.counterexample) {
     // The usual values are the better start for `values`. The extreme ones have shown that they matter.
@@ -87,12 +87,12 @@ export function exploreSystem(given: System, limits: Limits): SystemExploration 
   }
   const gaps = gapsOf(given, found, second);
   return {
-    verdict: doubts.length > 0 ? 'open' : gaps.length > 0 ? 'sampled' : 'safe',
+    verdict: openReasons.length > 0 ? 'open' : gaps.length > 0 ? 'sampled' : 'safe',
     violation: null,
     run: [],
     isShortest: false,
     ...statistics(),
-    doubts,
+    openReasons,
     bounds: statedBounds(given, found, inputs),
     gaps,
     coverage,
@@ -104,7 +104,7 @@ function missingFieldsIn({ model: { graph } }: SearchResult, behaviour: Behaviou
     for (const local of new Set(graph.steps.list.flatMap(({ after, passed }) => [after, ...passed])))
       yield behaviour.snapshotOf(graph.steps.locals.valueOf(local));
   }
-  return behaviour.missingFields?.doubts(snapshots(), analysisOf(graph.given)) ?? [];
+  return behaviour.missingFields?.openReasons(snapshots(), analysisOf(graph.given)) ?? [];
 }
 
 function reject([first]: readonly OpenReason[]): void {

@@ -17,7 +17,7 @@ export interface InputBounds {
   /** The events that a chart handles, and that were never offered to it. */
   readonly unoffered: readonly Unoffered[];
   /** What the system lacks, so that there is no verdict. */
-  readonly doubts: readonly OpenReason[];
+  readonly openReasons: readonly OpenReason[];
   readonly assumptions: readonly string[];
   /** For each actor, its root machine and the child machines that have run. */
   readonly machines: ReadonlyMap<string, readonly AnyStateMachine[]>;

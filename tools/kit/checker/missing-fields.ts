@@ -71,7 +71,7 @@ export class MissingFields {
   }
 
   /** `snapshots` yields all states of the search: one that no condition has read may have the field. */
-  doubts(snapshots: Iterable<AnyMachineSnapshot>, analysis: SystemAnalysis): readonly OpenReason[] {
+  openReasons(snapshots: Iterable<AnyMachineSnapshot>, analysis: SystemAnalysis): readonly OpenReason[] {
     if (this.#unknown(analysis).length === 0) return [];
     const visit = (snapshot: AnyMachineSnapshot) => {
       this.copyOf(snapshot);

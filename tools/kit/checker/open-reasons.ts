@@ -20,7 +20,7 @@ export function openReasonsOf(
   const all = [
     ...unexplored,
     ...reasonsAboutEvents(found, inputs, coverage),
-    ...inputs.doubts,
+    ...inputs.openReasons,
     ...reasonsAboutSystemIds(found),
     ...reasonsAboutIdentity(found),
     ...reasonsAboutMissingDelays(found),

@@ -86,7 +86,9 @@ export function inputBoundsOf(given: System, isExtreme = false): InputBounds {
     declared: all.flatMap(({ declared }) => declared),
     hasOtherValues: all.some(({ hasOtherValues }) => hasOtherValues),
     unoffered: all.flatMap(({ unoffered }) => unoffered),
-    doubts: [...new Map(all.flatMap(({ doubts }) => doubts).map((one) => [one.problem, one])).values()],
+    openReasons: [
+      ...new Map(all.flatMap(({ openReasons }) => openReasons).map((one) => [one.problem, one])).values(),
+    ],
     assumptions: [...new Set(all.flatMap(({ assumptions }) => assumptions))],
     machines: new Map(all.flatMap(({ machines }) => [...machines])),
   };

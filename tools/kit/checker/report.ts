@@ -103,10 +103,10 @@ function textOfEnding({ lost, steps, states }: Ending): readonly string[] {
 const textOfMessage = ({ to, event }: Message) => `${textOfEvent({ kind: 'message', event })} to ${to}`;
 
 function textOfNoViolation(given: System, found: SystemExploration): string {
-  const { verdict, doubts, gaps } = found;
+  const { verdict, openReasons, gaps } = found;
   return [
     ...headlinesOf(given, verdict),
-    ...textOfReasons(doubts),
+    ...textOfReasons(openReasons),
     ...(gaps.length > 0 ? ['The search was not exhaustive:'] : []),
     ...textOfReasons(gaps).map((line) => `  ${line}`),
     '',
@@ -133,9 +133,9 @@ function headlinesOf({ never, agree, leadsTo }: System, verdict: SystemExplorati
 }
 
 /** Consecutive problems with the same fix share its line. */
-const textOfReasons = (doubts: readonly OpenReason[]) =>
-  doubts.flatMap(({ problem, fix }, index) =>
-    fix === doubts[index + 1]?.fix ? [problem] : [problem, `  Fix: ${fix}`],
+const textOfReasons = (openReasons: readonly OpenReason[]) =>
+  openReasons.flatMap(({ problem, fix }, index) =>
+    fix === openReasons[index + 1]?.fix ? [problem] : [problem, `  Fix: ${fix}`],
   );
 
 function textOfCoverage(given: System, coverage: Coverage): readonly string[] {

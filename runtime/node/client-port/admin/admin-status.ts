@@ -43,7 +43,7 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
 export async function adminStatus(target: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
   const status = await groupStatus(target, atLeader);
   const admission = historyKeepers.get(target.member)?.admission;
-  // A restored server that lacks the first snapshot knows no members, and a stranger need not be one.
+  // A restored server that lacks the first snapshot knows no members, and a foreign peer need not be one.
   const isNamed = (text: string) => status.problems.some((problem) => problem.includes(text));
   const mismatches = [...(admission?.mismatches().values() ?? [])].filter((text) => !isNamed(text));
   return { ...status, history: admission?.history ?? null, problems: [...status.problems, ...mismatches] };

@@ -96,7 +96,7 @@ describe('a node in a thread', () => {
     const cluster = await ThreadNodes.prepare('n1', 'n2');
     const { directory, peers } = cluster;
     const dataDir = join(directory, 'n1');
-    const local = await openNode({ id: 'n1', dataDir, peers, clusterToken: 'hosted nodes' });
+    const local = await openNode({ id: 'n1', dataDir, peers, clusterToken: 'thread nodes' });
     onTestFinished(() => local.stop());
     const nodes: readonly OpenedNode[] = [
       local,
@@ -118,7 +118,7 @@ describe('a node in a thread', () => {
     const answer = await sendPeerQuery(bytesOf('abc'), {
       environment: systemEnvironment,
       address: addressOf('n1', cluster.peers.n1 as string),
-      clusterId: clusterIdOf('hosted nodes'),
+      clusterId: clusterIdOf('thread nodes'),
       timeoutMs: 60_000,
     });
 

@@ -26,8 +26,8 @@ function startJob(maxBlockedMs: number) {
     hrtime.mockRestore();
     vi.useRealTimers();
   });
-  const hosted = new MainJobs();
-  const application = { call: (_: 'runJob', start: JobStart) => hosted.start(start) };
+  const mainJobs = new MainJobs();
+  const application = { call: (_: 'runJob', start: JobStart) => mainJobs.start(start) };
   const remote = new WorkerJobs(application as unknown as ThreadChannel<ApplicationThread>);
   let leadership!: Leadership;
   let limitEnd!: (endMs: number) => number;
@@ -40,7 +40,7 @@ function startJob(maxBlockedMs: number) {
     leadership = given;
     return new Promise(() => {});
   };
-  void hosted.perform({ run, maxBlockedMs, lostError: () => new LeadershipLostError() }, (id) =>
+  void mainJobs.perform({ run, maxBlockedMs, lostError: () => new LeadershipLostError() }, (id) =>
     remote.lead({ whileLeading } as unknown as RaftNode, { id, options: { maxBlockedMs } }),
   );
   const blockForOneSecond = () => {

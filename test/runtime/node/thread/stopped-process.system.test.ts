@@ -15,7 +15,7 @@ it('a job that was suspended knows immediately that another process may lead (th
   const options = {
     id: 'n1',
     dataDir: join(directory, 'n1'),
-    clusterToken: 'hosted nodes',
+    clusterToken: 'thread nodes',
     peers,
     priorities,
   };

@@ -44,7 +44,7 @@ export class ThreadNodes {
     const node = await openNodeWith(pathToFileURL(NODE_THREAD), {
       id,
       dataDir: join(this.directory, id),
-      clusterToken: 'hosted nodes',
+      clusterToken: 'thread nodes',
       peers: this.peers,
       stateMachine: pathToFileURL(JOURNAL_MACHINE),
       ...options,

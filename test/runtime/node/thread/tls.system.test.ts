@@ -29,7 +29,7 @@ it('nodes in threads accept commands over TLS connections, and reject other conn
     sendPeerQuery(Uint8Array.of(7), {
       environment: systemEnvironment,
       address,
-      clusterId: clusterIdOf('hosted nodes'),
+      clusterId: clusterIdOf('thread nodes'),
       timeoutMs: 30_000,
       tls: credentials,
     });

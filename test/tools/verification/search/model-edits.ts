@@ -191,7 +191,12 @@ const admissionRules = inFile('rules/admission.ts', [
 ]);
 
 const cards = inFile('rules/cards.ts', [
-  ['ids are not compared', 'stoppedByStranger', 'return one.history.id === other.history.id', 'return true'],
+  [
+    'ids are not compared',
+    'stoppedByForeignPeer',
+    'return one.history.id === other.history.id',
+    'return true',
+  ],
   ['plans are not compared', 'overwritten', 'one.plan === other.plan', 'true'],
   ['a new server votes before it has asked its peers', 'secondCluster', "state.phase === 'probing' ||", ''],
   ['electors are not compared', 'overwritten', '|| haveSameElectors(member, server)', '|| true'],

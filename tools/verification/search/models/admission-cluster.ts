@@ -23,7 +23,7 @@ const properties = {
     "Another history never overwrites a server's data. Its own does only after a wiped disk got in.",
   secondCluster:
     'No server that has met data helps to found an empty cluster, or is forced beside one that runs.',
-  stoppedByStranger: 'Only its own history, or one that was forced from it, stops a member.',
+  stoppedByForeignPeer: 'Only its own history, or one that was forced from it, stops a member.',
   wipedDisk: 'A wiped disk never takes part again where the old one was known, also to members added later.',
 };
 
@@ -243,7 +243,7 @@ export class AdmissionCluster {
       history.id === peer.chart.history?.id ||
       (peer.chart.isUnnamed && descendsFrom(history, NO_ID));
     if (!isOwn && !(peer.root?.history?.origin === 'forced' && descendsFrom(peer.chart.history, history.id)))
-      this.#report('stoppedByStranger', server, `${peer.disk} stops it.`);
+      this.#report('stoppedByForeignPeer', server, `${peer.disk} stops it.`);
   }
 
   /** Whether a request and its response both arrive. */

@@ -17,7 +17,7 @@ export function defined<Value>(value: Value | null | undefined): Value {
 function fail(invariant: string): never {
   const error = new BrokenInvariantError(`An assertion of raftchart failed: ${invariant}. Please report it.`);
   for (const listener of assertionListeners) listener(error);
-  warnOnce(error);
+  if (assertionListeners.size === 0) warnOnce(error);
   throw error;
 }
 

@@ -45,7 +45,7 @@ export const allBugs: readonly KnownBug[] = [
   ...actorBugs,
 ];
 
-type SimulatedBug = KnownBug & { readonly simulation: Simulation };
+export type SimulatedBug = KnownBug & { readonly simulation: Simulation };
 
 /** The bugs that the simulator must detect. */
 export const simulatedBugs = allBugs.filter((bug): bug is SimulatedBug => bug.simulation !== undefined);

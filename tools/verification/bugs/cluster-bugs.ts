@@ -403,7 +403,7 @@ const ofOwners: readonly KnownBug[] = [
     id: 'lock-trusted-after-pause',
     name: 'a client trusts its lock until its timer fires, even after a pause',
     why: 'Another process may have the lock meanwhile.',
-    simulation: { mode: 'cluster', firstSeed: 82 },
+    simulation: { mode: 'cluster', firstSeed: 88 },
     path: 'tools/verification/simulate/lock-clients.ts',
     from: 'this.#locks.get(server)?.isHeld() === true',
     to: 'this.#locks.get(server)?.signal.aborted === false',

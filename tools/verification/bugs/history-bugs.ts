@@ -26,7 +26,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'founds-beside-restored',
     name: 'members with empty directories found a cluster although they have met a restored one',
     why: 'They serve an empty store in the place of the backup.',
-    simulation: { mode: 'histories', check: 'token', firstSeed: 1 },
+    simulation: { mode: 'histories', check: 'token', firstSeed: 13 },
     changes: [
       {
         path: 'spec/rules/admission.ts',
@@ -53,7 +53,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'forced-beside-sibling',
     name: 'a server is forced although it has met one that was forced from the same data',
     why: 'With the option in shared settings, each member becomes a cluster.',
-    simulation: { mode: 'histories', check: 'second cluster', firstSeed: 1 },
+    simulation: { mode: 'histories', check: 'second cluster', firstSeed: 39 },
     path: 'spec/rules/admission.ts',
     from: "if (peer.history?.origin !== 'forced') return false;",
     to: 'if (peer.name !== null) return false;',

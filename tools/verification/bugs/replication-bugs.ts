@@ -39,7 +39,7 @@ export const replicationBugs: readonly KnownBug[] = [
     id: 'follower-commits-unverified',
     name: 'a follower commits entries that no request has verified',
     why: 'The end of its log may come from an old leader.',
-    simulation: { mode: 'cluster', firstSeed: 20 },
+    simulation: { mode: 'cluster', firstSeed: 46 },
     path: append,
     from: 'const commit = verifiedCommit(event);',
     to: 'const commit = Math.min(event.leaderCommit, lastLogIndex(state)) as LogIndex;',
@@ -103,7 +103,7 @@ export const replicationBugs: readonly KnownBug[] = [
     id: 'saved-notice-by-index-only',
     name: 'EntriesSaved confirms any entry with the same index',
     why: 'The saved entry may have been replaced by one that is not durable yet.',
-    simulation: { mode: 'cluster', firstSeed: 76 },
+    simulation: { mode: 'cluster', firstSeed: 82 },
     changes: [
       {
         path: durability,

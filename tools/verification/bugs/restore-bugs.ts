@@ -7,7 +7,7 @@ export const restoreBugs: readonly KnownBug[] = [
     id: 'backup-without-barrier',
     name: 'a backup takes the state that its member happens to have',
     why: 'A follower may lack acknowledged writes.',
-    simulation: { mode: 'restore', check: 'backup', firstSeed: 8 },
+    simulation: { mode: 'restore', check: 'backup', firstSeed: 9 },
     path: 'runtime/member/raft-node.ts',
     from: "await this.sharedStore.read({ kind: 'size' });",
     to: '',

@@ -15,6 +15,8 @@ import { EditPlanter } from '../../../../tools/verification/verify/self-check/se
 
 /** The length of one search of `verify --deep`. */
 const PHASES = 100_000;
+/** The searches of `verify --deep 6`. */
+const DEEP_SEEDS = [1, 2, 3, 4, 5, 6];
 
 const planter = new EditPlanter();
 afterAll(() => planter.close());
@@ -25,6 +27,7 @@ const plant = (file: string, from: string, to: string) =>
 it.each([
   {
     name: 'a lease returns after a failed transfer',
+    firstSeed: 2,
     edit: [
       'transfer.ts',
       '  if (transfer.token !== null) effects',
@@ -33,6 +36,7 @@ it.each([
   },
   {
     name: 'a snapshot replaces the configurations after it',
+    firstSeed: 3,
     edit: [
       'install-snapshot.ts',
       'forgetConfigurationsBefore(state, index);',
@@ -41,6 +45,7 @@ it.each([
   },
   {
     name: 'an entry of an earlier term commits once all voters have it',
+    firstSeed: 1,
     edit: [
       'commitment.ts',
       'index > state.commitIndex && termAt(state, index) === state.currentTerm;',
@@ -51,7 +56,7 @@ it.each([
   },
 ] as const)(
   'if $name, a lemma breaks first, and the deep search finds a safety violation',
-  async ({ edit }) => {
+  async ({ name, firstSeed, edit }) => {
     const [file, from, to] = edit;
     const searchEdit = await plant(file, from, to);
     const severityWith = (seed: number, isDeep: boolean) => {
@@ -65,8 +70,12 @@ it.each([
     };
 
     expect(severityWith(1, false)).toBe('lemma');
-    // The searches of `verify --deep 6`. A single one misses such a violation up to half of the time.
-    expect([1, 2, 3, 4, 5, 6].some((seed) => severityWith(seed, true) === 'safety')).toBe(true);
+    // A single search misses such a violation up to half of the time.
+    // Their order does not affect the result, so the one that has found it before goes first.
+    const seeds = new Set([firstSeed, ...DEEP_SEEDS]);
+    const found = [...seeds].find((seed) => severityWith(seed, true) === 'safety');
+    expect(DEEP_SEEDS).toContain(found);
+    if (found !== firstSeed) process.stderr.write(`To save time, set firstSeed of "${name}" to ${found}.\n`);
   },
   // The usual limit against a hang is for one search.
   6 * 900_000,

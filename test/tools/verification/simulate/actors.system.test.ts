@@ -6,21 +6,17 @@ import { expect, it } from 'vitest';
 import { bugsOfMode } from '../../../../tools/verification/bugs/all-bugs.ts';
 import { editHostSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
 const TICKS = 10_000;
 const SEEDS = 100;
 
 const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { deploys: true, actors: true });
-const { simulateHosts } = await editHostSimulator({ id: 'none', name: 'no bug', why: '', changes: [] });
+const { simulateHosts } = await uneditedHostSimulator();
 
-it.each([...bugsOfMode('actors')])('actors pass a seed that finds %s', async (id, bug) => {
-  const { check, firstSeed } = bug.simulation;
+it.each([...bugsOfMode('actors')])('actors pass a seed that finds %s', async (_, bug) => {
   const edited = await editHostSimulator(bug);
-  let seed = firstSeed;
-  while ((await edited.simulateHosts(planOf(seed))).failure?.id !== check) {
-    seed += 1;
-    if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${id} by the check ${check}.`);
-  }
+  const { seed } = await runThatFinds(bug, SEEDS, (one) => edited.simulateHosts(planOf(one)));
 
   expect((await simulateHosts(planOf(seed))).failure, `seed ${seed}`).toBeNull();
 });

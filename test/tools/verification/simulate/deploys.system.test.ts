@@ -5,6 +5,7 @@ import { bugsOfMode } from '../../../../tools/verification/bugs/all-bugs.ts';
 import { editHostSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
 const TICKS = 5000;
 const SEEDS = 200;
@@ -13,18 +14,12 @@ const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { deploys: true });
 /** A call that never ends is repeated for all of `workTicks`, which takes long. */
 const impatient = (seed: number) => ({ ...planOf(seed), workTicks: 30_000 });
 
-/** The shipped code. It shares most modules with the edited simulators, which saves much time. */
-const { simulateHosts } = await editHostSimulator({ id: 'none', name: 'no bug', why: '', changes: [] });
+const { simulateHosts } = await uneditedHostSimulator();
 
 describe('typed machines pass a seed in which the simulator finds the bug', () => {
-  it.each([...bugsOfMode('deploys')])('%s', async (id, bug) => {
-    const { check, firstSeed } = bug.simulation;
+  it.each([...bugsOfMode('deploys')])('%s', async (_, bug) => {
     const edited = await editHostSimulator(bug);
-    let seed = firstSeed;
-    while ((await edited.simulateHosts(impatient(seed))).failure?.id !== check) {
-      seed += 1;
-      if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${id} by the check ${check}.`);
-    }
+    const { seed } = await runThatFinds(bug, SEEDS, (one) => edited.simulateHosts(impatient(one)));
 
     expect((await simulateHosts(impatient(seed))).failure, `seed ${seed}`).toBeNull();
   });

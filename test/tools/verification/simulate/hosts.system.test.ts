@@ -6,23 +6,18 @@ import { editHostSimulator } from '../../../../tools/verification/bugs/edited-si
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
 import { stories } from './host-stories.ts';
+import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
 const SEED = 1;
 const SEEDS = 200;
 
-/** The shipped code. It shares most modules with the edited simulators, which saves much time. */
-const { simulateHosts } = await editHostSimulator({ id: 'none', name: 'no bug', why: '', changes: [] });
+const { simulateHosts } = await uneditedHostSimulator();
 
 describe('hosts keep each promise, and the simulator finds a bug that breaks it:', () => {
   it.each(stories.map((story) => [story.promise, story] as const))('%s', async (_, story) => {
     const { bug, planOf } = story;
-    const { check, firstSeed } = simulatedBug(bug).simulation;
     const edited = await editHostSimulator(simulatedBug(bug));
-    let seed = firstSeed;
-    while ((await edited.simulateHosts(planOf(seed))).failure?.id !== check) {
-      seed += 1;
-      if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${bug} by the check ${check}.`);
-    }
+    const { seed } = await runThatFinds(simulatedBug(bug), SEEDS, (one) => edited.simulateHosts(planOf(one)));
 
     expect((await simulateHosts(planOf(seed))).failure, `seed ${seed}`).toBeNull();
   });

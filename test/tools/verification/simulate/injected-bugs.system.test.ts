@@ -5,6 +5,7 @@ import { type EditedSimulator, editSimulator } from '../../../../tools/verificat
 import { changesOf } from '../../../../tools/verification/bugs/known-bug.ts';
 import { drawPlan } from '../../../../tools/verification/simulate/plan.ts';
 import { firstFailure } from './first-failure.ts';
+import { runThatFinds } from './recorded-seeds.ts';
 import { foundIn } from './seeds.ts';
 
 const ticks = 2500;
@@ -27,11 +28,10 @@ function askEveryInvariant({ ServerChanges }: EditedSimulator): void {
 afterEach(() => vi.restoreAllMocks());
 
 describe('an injected bug is found, in the very step in which asking every invariant finds it:', () => {
-  it.each([...bugsOfMode('cluster')])('%s', async (name, bug) => {
+  it.each([...bugsOfMode('cluster')])('%s', async (_, bug) => {
     const simulator = await editSimulator(bug);
     const { simulate: run } = simulator;
-    const { outcome } = await firstFailure(seedsFrom(bug.simulation.firstSeed, 60), { ticks, run });
-    if (outcome === null) throw new Error(`No seed finds ${name}.`);
+    const outcome = await runThatFinds(bug, 60, (seed) => run(drawPlan(seed, ticks)));
 
     askEveryInvariant(simulator);
 

@@ -6,6 +6,7 @@ import { editHostSimulator } from '../../../../tools/verification/bugs/edited-si
 import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
 const TICKS = 3000;
 const SEEDS = 50;
@@ -18,13 +19,8 @@ async function nodesWith(bug: KnownBug, seed: number) {
 }
 
 describe('restored nodes pass a seed in which the simulator finds the bug', () => {
-  it.each([...bugsOfMode('restore')])('%s', async (id, bug) => {
-    const { check, firstSeed } = bug.simulation;
-    let seed = firstSeed;
-    while ((await nodesWith(bug, seed)).failure?.id !== check) {
-      seed += 1;
-      if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${id} by the check ${check}.`);
-    }
+  it.each([...bugsOfMode('restore')])('%s', async (_, bug) => {
+    const { seed } = await runThatFinds(bug, SEEDS, (one) => nodesWith(bug, one));
 
     expect((await nodesWith(noBug, seed)).failure, `seed ${seed}`).toBeNull();
   });
@@ -38,7 +34,7 @@ it('restored hosts pass a seed in which the simulator finds a table that the bac
   };
 
   const broken = await (await editHostSimulator(skipsTables)).simulateHosts(plan);
-  const shipped = await (await editHostSimulator(noBug)).simulateHosts(plan);
+  const shipped = await (await uneditedHostSimulator()).simulateHosts(plan);
 
   expect(broken.failure?.id).toBe('restored table');
   expect(shipped.failure).toBeNull();

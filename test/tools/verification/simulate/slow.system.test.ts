@@ -8,6 +8,7 @@ import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hos
 import { drawPlan } from '../../../../tools/verification/simulate/plan.ts';
 import { simulate } from '../../../../tools/verification/simulate/simulation.ts';
 import { firstFailure } from './first-failure.ts';
+import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
 const TICKS = 30_000;
 const SEEDS = 50;
@@ -15,16 +16,11 @@ const noBug: KnownBug = { id: 'none', name: 'no bug', why: '', changes: [] };
 
 const planOf = (seed: number) => drawHostsPlan(seed, TICKS, { slow: true });
 
-it.each([...bugsOfMode('slow')])('the product passes a seed that finds %s', async (id, bug) => {
-  const { check, firstSeed } = bug.simulation;
+it.each([...bugsOfMode('slow')])('the product passes a seed that finds %s', async (_, bug) => {
   const broken = await editHostSimulator(bug);
-  let seed = firstSeed;
-  while ((await broken.simulateHosts(planOf(seed))).failure?.id !== check) {
-    seed += 1;
-    if (seed === firstSeed + SEEDS) throw new Error(`No seed finds ${id} by the check ${check}.`);
-  }
+  const { seed } = await runThatFinds(bug, SEEDS, (one) => broken.simulateHosts(planOf(one)));
 
-  const { failure } = await (await editHostSimulator(noBug)).simulateHosts(planOf(seed));
+  const { failure } = await (await uneditedHostSimulator()).simulateHosts(planOf(seed));
 
   expect(failure, `seed ${seed}`).toBeNull();
 });

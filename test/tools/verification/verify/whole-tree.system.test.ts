@@ -5,6 +5,7 @@ import {
   appendFileSync,
   cpSync,
   existsSync,
+  mkdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -13,9 +14,12 @@ import {
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { expect, it } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { repository } from '../../../../tools/build/repository.ts';
+import { searchedBranches } from '../../../../tools/verification/search/searched-branches.ts';
 import { ACCEPTED_FAILURES } from '../../../../tools/verification/verify/differences/accepted-failures.ts';
+import { findEditedBranches } from '../../../../tools/verification/verify/safety/edited-branches.ts';
+import { baseOfEdit } from '../../../../tools/verification/verify/safety/spec-edit.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 
 const copied = [
@@ -29,16 +33,21 @@ const copied = [
   'vitest.config.ts',
 ];
 
-/** The usual limit against a hang, for each of four runs. */
-const HANG_MS = 4 * 900_000;
+/** The usual limit against a hang, for each of two runs. */
+const HANG_MS = 2 * 900_000;
 
 const git = (cwd: string, ...words: string[]) =>
   execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...words], { cwd });
+
+/** No test edits the model, so only the first one waits for its proof. */
+const proofCache = newDirectory(afterAll);
 
 function newCopy(): string {
   const root = newDirectory();
   for (const name of copied) cpSync(join(repository, name), join(root, name), { recursive: true });
   symlinkSync(join(repository, 'node_modules'), join(root, 'node_modules'), 'junction');
+  mkdirSync(join(root, '.cache'));
+  symlinkSync(proofCache, join(root, '.cache/proved'), 'junction');
   git(root, 'init', '--quiet');
   git(root, 'add', 'spec', 'generated');
   git(root, 'commit', '--quiet', '--message', 'unedited');
@@ -62,20 +71,35 @@ async function verify(cwd: string, flag: string): Promise<{ code: number; verdic
   return { code, ...JSON.parse(stdout) };
 }
 
-/** With the edit uncommitted, after a further commit, with a history of depth 1, and without git. */
-async function resultsWithEachHistory(root: string, flag: string) {
-  const results = [await verify(root, flag)];
+function buryEditInHistory(root: string): void {
   git(root, 'commit', '--all', '--quiet', '--message', 'the edit');
   appendFileSync(join(root, 'spec/paper.md'), '\n');
   git(root, 'commit', '--all', '--quiet', '--message', 'an empty line');
-  results.push(await verify(root, flag));
-  const shallow = newDirectory();
-  git(shallow, 'clone', '--quiet', '--depth=1', pathToFileURL(root).href, '.');
-  rmSync(join(root, '.git'), { recursive: true });
-  results.push(await verify(root, flag));
-  cpSync(join(shallow, '.git'), join(root, '.git'), { recursive: true });
-  return [...results, await verify(root, flag)];
 }
+
+const removeHistory = (root: string) => rmSync(join(root, '.git'), { recursive: true });
+
+function voteTwiceBehindLongLog(root: string): void {
+  const isSame = 'state.votedFor === event.candidateId';
+  edit(join(root, 'spec/rules/elections.ts'), isSame, `${isSame} || state.log.length > 1000`);
+}
+
+/** A run of `verify` takes minutes of CPU time, so each edit below runs with only one of these histories. */
+it('a further commit, a history of depth 1 and no history all give the search the same task', () => {
+  const [root, shallow] = [newCopy(), newDirectory()];
+  const taskIn = (folder: string) => findEditedBranches(folder, searchedBranches);
+  voteTwiceBehindLongLog(root);
+  const uncommitted = taskIn(root);
+
+  buryEditInHistory(root);
+  const buried = taskIn(root);
+  git(shallow, 'clone', '--quiet', '--depth=1', pathToFileURL(root).href, '.');
+  removeHistory(root);
+
+  expect(buried).not.toEqual(uncommitted);
+  expect([taskIn(shallow), taskIn(root)]).toEqual([buried, buried]);
+  expect([baseOfEdit(shallow), baseOfEdit(root)]).toEqual([null, null]);
+});
 
 it('the unedited spec is told what was proved, what was searched, and how long the list is', async () => {
   const result = await verify(newCopy(), '--search-only');
@@ -85,22 +109,23 @@ it('the unedited spec is told what was proved, what was searched, and how long t
 });
 
 it(
-  'a second vote behind a long log is not checked, with any history',
+  'a second vote behind a long log is not checked, also after further commits',
   async () => {
     const root = newCopy();
-    const isSame = 'state.votedFor === event.candidateId';
-    edit(join(root, 'spec/rules/elections.ts'), isSame, `${isSame} || state.log.length > 1000`);
+    voteTwiceBehindLongLog(root);
 
-    const results = await resultsWithEachHistory(root, '--search-only');
+    const results = [await verify(root, '--search-only')];
+    buryEditInHistory(root);
+    results.push(await verify(root, '--search-only'));
 
     const text = expect.stringContaining('`state.log.length > 1000` was always false');
-    expect(results).toMatchObject(Array(4).fill({ code: 1, verdict: 'not checked', text }));
+    expect(results).toMatchObject(Array(2).fill({ code: 1, verdict: 'not checked', text }));
   },
   HANG_MS,
 );
 
 it(
-  'a promise that a restart can end is objected to with any history, and cannot be accepted',
+  'a promise that a restart can end is objected to, also without git, and cannot be accepted',
   async () => {
     const root = newCopy();
     const path = join(root, 'spec/rules/takeover.ts');
@@ -108,10 +133,12 @@ it(
     edit(path, '{ leaseLimits, leaseWish }', '{ leaseLimits, leaseWish, log, logStart, currentTerm }');
     edit(path, isEarly, `(${isEarly} && (log.at(-1) ?? logStart).term === currentTerm)`);
 
-    const results = await resultsWithEachHistory(root, '--accept');
+    const results = [await verify(root, '--accept')];
+    removeHistory(root);
+    results.push(await verify(root, '--accept'));
 
     expect(results[0]?.verdict).toMatch(/^(uncertain|unsafe)$/);
-    expect(results).toMatchObject(Array(4).fill({ code: 1, verdict: results[0]?.verdict }));
+    expect(results).toMatchObject(Array(2).fill({ code: 1, verdict: results[0]?.verdict }));
     expect(existsSync(join(root, ACCEPTED_FAILURES))).toBe(false);
   },
   HANG_MS,

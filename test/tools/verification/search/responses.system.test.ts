@@ -35,8 +35,8 @@ const answering = (change: (answer: Answer) => Answer | null) =>
     },
   }));
 
-const violationOf = (core: ServerCore) =>
-  search({ core, seed: 1, mayContinue: (phases) => phases < 20_000 }).finding?.violation;
+const violationOf = (core: ServerCore, phasesAfterFinding = 20_000) =>
+  search({ core, seed: 1, phasesAfterFinding, mayContinue: (phases) => phases < 20_000 }).finding?.violation;
 
 describe('the search finds', () => {
   it('a command that takes effect although its client was told the opposite (§8)', () => {
@@ -90,6 +90,6 @@ describe('the search finds', () => {
       },
     );
 
-    expect(violationOf(core)).toBeDefined();
+    expect(violationOf(core, 0)).toBeDefined();
   });
 });

@@ -2,7 +2,7 @@
 
 import { BrokenInvariantError } from './errors.ts';
 
-/** The simulator and the tests listen here, because a `catch` may discard the error. */
+/** These see each failure, because a `catch` may discard the error. */
 export const assertionListeners = new Set<(error: BrokenInvariantError) => void>();
 
 export function assert(holds: boolean, invariant: string): asserts holds {
@@ -17,21 +17,7 @@ export function defined<Value>(value: Value | null | undefined): Value {
 function fail(invariant: string): never {
   const error = new BrokenInvariantError(`An assertion of raftchart failed: ${invariant}. Please report it.`);
   for (const listener of assertionListeners) listener(error);
-  if (assertionListeners.size === 0) warnOnce(error);
   throw error;
-}
-
-const warnedOf = new Set<string>();
-
-/** A background task has no caller to receive the error. It retries, and would stall without a trace. */
-function warnOnce({ message, stack = message }: BrokenInvariantError): void {
-  // All calls of `defined` have one message. Their caller follows it, `fail` and `defined` in the stack.
-  const callSite = stack.split('\n', 4).join();
-  if (warnedOf.has(callSite)) return;
-  warnedOf.add(callSite);
-  // Browsers have no `process`.
-  const { process } = globalThis as { process?: { emitWarning?(message: string, options: object): void } };
-  process?.emitWarning?.(message, { type: 'RaftchartWarning', detail: stack });
 }
 
 /** For a `catch` that discards the errors that it expects. A bug must not pass for one of them. */

@@ -6,6 +6,7 @@ import { invalidArgument, requireOptions, type TypesOf, validateOptions } from '
 import { isName, MAX_NAME_BYTES } from '../../member/store-keys.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
+import { warnOfFailedAssertions } from '../base/assertion-warnings.ts';
 import type { ClientEnvironment, Network } from '../system/environment.ts';
 import { systemClientEnvironment } from '../system/system-client-environment.ts';
 import { reloadingAuthority } from '../tls/certificate-files.ts';
@@ -49,6 +50,7 @@ const LOOKUP_TIMEOUT_MS = 2000;
  * InvalidOptionsError if an option is invalid. See docs/library/clients.md.
  */
 export function connect(options: ConnectOptions): RaftClient {
+  warnOfFailedAssertions();
   return connectIn(systemClientEnvironment, options);
 }
 

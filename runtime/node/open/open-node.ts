@@ -21,6 +21,7 @@ import { type Transport, TransportFailedError } from '../../raft/transport/trans
 import { seedKeyIndexes } from '../../store/key-index.ts';
 import { hasStagedBackup } from '../backup/restore-backup.ts';
 import { restoreNode } from '../backup/restore-node.ts';
+import { warnOfFailedAssertions } from '../base/assertion-warnings.ts';
 import {
   type DeprecatedNodeOptions,
   deprecatedNodeOptions,
@@ -160,6 +161,7 @@ export function openNode(options: GivenOptions): Promise<RaftNode>;
 /** `Parameters<typeof openNode>` sees the last overload, in which `id` is a string. */
 export function openNode(options: OpenNodeOptions): Promise<RaftNode>;
 export function openNode(options: GivenOptions): Promise<RaftNode> {
+  warnOfFailedAssertions();
   return openNodeIn(systemEnvironment, options);
 }
 

@@ -27,6 +27,7 @@ import { InternalGroups } from '../../../tables/internal-groups.ts';
 import { followDirectoryMembers } from '../../../tables/shared-members.ts';
 import { hasStagedBackup, useStagedBackup } from '../../backup/restore-backup.ts';
 import { initialVotersOf, restoreGroups, restoreTables } from '../../backup/start-restored.ts';
+import { warnOfFailedAssertions } from '../../base/assertion-warnings.ts';
 import { requireMemberOptions } from '../../base/member-options.ts';
 import { zlibChecksum } from '../../base/zlib-checksum.ts';
 import { ClientListener, clientPortOptions } from '../../client-port/open-client-port.ts';
@@ -134,6 +135,7 @@ export const optionsOfHosts = new WeakMap<RaftHost, Pick<OpenHostOptions, 'clust
  * See docs/library/groups.md.
  */
 export function openHost(options: OpenHostOptions): Promise<RaftHost> {
+  warnOfFailedAssertions();
   return openHostIn(systemEnvironment, options);
 }
 

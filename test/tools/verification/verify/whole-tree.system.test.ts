@@ -19,7 +19,6 @@ import { repository } from '../../../../tools/build/repository.ts';
 import { searchedBranches } from '../../../../tools/verification/search/searched-branches.ts';
 import { ACCEPTED_FAILURES } from '../../../../tools/verification/verify/differences/accepted-failures.ts';
 import { findEditedBranches } from '../../../../tools/verification/verify/safety/edited-branches.ts';
-import { baseOfEdit } from '../../../../tools/verification/verify/safety/spec-edit.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 
 const copied = [
@@ -33,8 +32,8 @@ const copied = [
   'vitest.config.ts',
 ];
 
-/** The usual limit against a hang, for each of two runs. */
-const HANG_MS = 2 * 900_000;
+/** The usual limit against a hang, for each of three runs. */
+const HANG_MS = 3 * 900_000;
 
 const git = (cwd: string, ...words: string[]) =>
   execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...words], { cwd });
@@ -79,26 +78,31 @@ function buryEditInHistory(root: string): void {
 
 const removeHistory = (root: string) => rmSync(join(root, '.git'), { recursive: true });
 
+function shortenHistory(root: string): void {
+  const shallow = newDirectory();
+  git(shallow, 'clone', '--quiet', '--depth=1', pathToFileURL(root).href, '.');
+  removeHistory(root);
+  cpSync(join(shallow, '.git'), join(root, '.git'), { recursive: true });
+}
+
 function voteTwiceBehindLongLog(root: string): void {
   const isSame = 'state.votedFor === event.candidateId';
   edit(join(root, 'spec/rules/elections.ts'), isSame, `${isSame} || state.log.length > 1000`);
 }
 
-/** A run of `verify` takes minutes of CPU time, so each edit below runs with only one of these histories. */
-it('a further commit, a history of depth 1 and no history all give the search the same task', () => {
-  const [root, shallow] = [newCopy(), newDirectory()];
-  const taskIn = (folder: string) => findEditedBranches(folder, searchedBranches);
+/** A run of `verify` takes minutes of CPU time, so the edits below share these histories among them. */
+it('a further commit, a history of depth 1 and no history all give the same edited branches', () => {
+  const root = newCopy();
   voteTwiceBehindLongLog(root);
-  const uncommitted = taskIn(root);
+  const uncommitted = findEditedBranches(root, searchedBranches);
 
-  buryEditInHistory(root);
-  const buried = taskIn(root);
-  git(shallow, 'clone', '--quiet', '--depth=1', pathToFileURL(root).href, '.');
-  removeHistory(root);
+  const [buried, ...others] = [buryEditInHistory, shortenHistory, removeHistory].map((change) => {
+    change(root);
+    return findEditedBranches(root, searchedBranches);
+  });
 
   expect(buried).not.toEqual(uncommitted);
-  expect([taskIn(shallow), taskIn(root)]).toEqual([buried, buried]);
-  expect([baseOfEdit(shallow), baseOfEdit(root)]).toEqual([null, null]);
+  expect(others).toEqual([buried, buried]);
 });
 
 it('the unedited spec is told what was proved, what was searched, and how long the list is', async () => {
@@ -109,7 +113,7 @@ it('the unedited spec is told what was proved, what was searched, and how long t
 });
 
 it(
-  'a second vote behind a long log is not checked, also after further commits',
+  'a second vote behind a long log is not checked, also after further commits and in a shallow clone',
   async () => {
     const root = newCopy();
     voteTwiceBehindLongLog(root);
@@ -117,9 +121,11 @@ it(
     const results = [await verify(root, '--search-only')];
     buryEditInHistory(root);
     results.push(await verify(root, '--search-only'));
+    shortenHistory(root);
+    results.push(await verify(root, '--search-only'));
 
     const text = expect.stringContaining('`state.log.length > 1000` was always false');
-    expect(results).toMatchObject(Array(2).fill({ code: 1, verdict: 'not checked', text }));
+    expect(results).toMatchObject(Array(3).fill({ code: 1, verdict: 'not checked', text }));
   },
   HANG_MS,
 );

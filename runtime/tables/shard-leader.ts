@@ -39,7 +39,7 @@ export async function runShard(shard: LocalShard): Promise<void> {
       if (isLeading) await (migration === undefined ? cleanUpTarget(shard) : runMigration(shard, migration));
     } catch (cause) {
       // Unless the node has stopped, the next iteration retries, for example after a timeout. Nothing awaits
-      // this loop, so a failed assertion only warns: throwing it would end the user's process.
+      // this loop, so even a broken invariant is only retried: throwing it would end the user's process.
       if (cause instanceof NodeStoppedError) break;
     }
     await tables.changed(mayTakeOver(shard) ? RETRY_MS : POLL_INTERVAL_MS);

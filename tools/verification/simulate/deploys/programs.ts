@@ -38,7 +38,7 @@ export interface Argument {
   readonly trait: DeployPlan['trait'];
 }
 
-type Inputs = Argument & Record<'release' | 'version', number>;
+type Inputs = Argument & Record<'release' | 'version' | 'nowMs', number>;
 type State = Record<'head' | 'items', StateMap<string>>;
 
 type DeployedServer = SimulatedMachine & { readonly id: string; crashAndRestart(): void };
@@ -57,7 +57,6 @@ export class Programs {
 
   constructor(world: World<HostsPlan>, groups: WatchedGroups) {
     this.check = new RunCheck(world);
-    this.check.hasBatches = world.plan.deploys?.hasImports === true;
     this.mayChange = world.plan.deploys?.loggedCalls === 0;
     this.#world = world;
     this.#groups = groups;
@@ -71,8 +70,8 @@ export class Programs {
     const { isOnNodes, loggedCalls } = plan.deploys as DeployPlan;
     const life = server.life as Life;
     const release = this.mayChange ? this.#random.below(COMMANDS.length) : 0;
-    const command = (state: State, argument: Argument, { version }: CallContext) =>
-      life.isAlive && this.#run(server, state, { ...argument, release, version });
+    const command = (state: State, argument: Argument, { version, nowMs }: CallContext) =>
+      life.isAlive && this.#run(server, state, { ...argument, release, version, nowMs });
     const names = COMMANDS.filter((_, position) => position === 0 || position !== release);
     const app = defineMachine({
       name: 'app',
@@ -107,7 +106,7 @@ export class Programs {
   }
 
   /** Reads a range, sets and deletes some keys, and returns or throws the id of this run. */
-  #run(server: DeployedServer, state: State, { call, trait, release, version }: Inputs): string {
+  #run(server: DeployedServer, state: State, { call, trait, release, version, nowMs }: Inputs): string {
     const { check, mayChange } = this;
     const replica = this.#groups.byName.get(SHARED_GROUP)?.replicas[server.number];
     if (mayChange && !mayEvaluateCommands(replica?.state as ServerState))
@@ -132,7 +131,7 @@ export class Programs {
     if (trait === 'large' || items.has('large'))
       write('large', trait === 'large' ? ''.padEnd(LARGE_BYTES * random.between(1, 2), id) : null);
     state.head.set('run', id);
-    check.runs.set(id, { call, parent, depth: before.depth + 1, version, items });
+    check.runs.set(id, { call, parent, depth: before.depth + 1, version, nowMs, items });
     if (random.chance(0.2)) throw new Error(id);
     return id;
   }

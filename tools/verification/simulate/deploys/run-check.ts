@@ -15,6 +15,8 @@ export interface Run {
   readonly depth: number;
   /** The machine version that the function saw. */
   readonly version: number;
+  /** The time that the function saw. The runs of one batch share it. */
+  readonly nowMs: number;
   /** The state after the run. */
   readonly items: ReadonlyMap<string, string>;
 }
@@ -25,12 +27,10 @@ const ROOT = 'run 0';
 
 export class RunCheck {
   readonly runs = new Map<string, Run>([
-    [ROOT, { call: 0, parent: '', depth: 0, version: 1, items: new Map() }],
+    [ROOT, { call: 0, parent: '', depth: 0, version: 1, nowMs: 0, items: new Map() }],
   ]);
   /** The ids of the applied runs, by depth. */
   readonly path = [ROOT];
-  /** A replica applies the runs of a batch together, so the check sees only the last one. */
-  hasBatches = false;
   readonly #world: Pick<World, 'fail'>;
   /** The calls that must not take effect, because they already have, or were refused. */
   readonly #ended = new Map<number, 'applied' | 'refused'>();
@@ -58,9 +58,11 @@ export class RunCheck {
 
   /** Called after each command that a replica applies, with its head and its machine version. */
   onApplied(server: string, id: string, activeVersion: number): void {
-    const { call, parent, depth, version } = this.runs.get(id) as Run;
+    const { call, parent, depth, version, nowMs } = this.runs.get(id) as Run;
     if (this.path[depth] === id) return;
-    if (depth > this.path.length && this.hasBatches) this.onApplied(server, parent, activeVersion);
+    // A replica applies the runs of a batch together, so the check sees only the last one.
+    const mayShareBatch = this.runs.get(parent)?.nowMs === nowMs;
+    if (depth > this.path.length && mayShareBatch) this.onApplied(server, parent, activeVersion);
     if (parent !== this.path.at(-1) || version !== activeVersion)
       this.#world.fail(
         'wrong predecessor',

@@ -28,8 +28,8 @@ export class ChartTimers {
   readonly #followers = new Map<NodeId, TimersOfChart<FollowerTimer>>();
   /** The server whose elections may need longer timeouts; null until it has started. */
   server: Server | null = null;
-  /** When the latest write of the term and the vote began and ended. The end is null while it lasts. */
-  #voteWrite: { readonly beganMs: number; endMs: number | null } = { beganMs: 0, endMs: 0 };
+  /** This process's latest write of the term and the vote, if any. Its end is null while it lasts. */
+  #voteWrite: { readonly beganMs: number; endMs: number | null } | null = null;
   /** How long the latest vote of another server took to arrive, and the term after that election. */
   #lateVote = { ms: 0, nextTerm: 0 };
   #writeBeganMs = 0;
@@ -54,14 +54,17 @@ export class ChartTimers {
   }
 
   noteVoteWrite(isDone: boolean): void {
-    if (isDone) this.#voteWrite.endMs = this.#clock.nowMs();
-    else this.#voteWrite = { beganMs: this.#clock.nowMs(), endMs: null };
+    if (!isDone) this.#voteWrite = { beganMs: this.#clock.nowMs(), endMs: null };
+    else if (this.#voteWrite !== null) this.#voteWrite.endMs = this.#clock.nowMs();
   }
 
   /**
    * Call this for each response to a request for votes. One that came too late shows how slow the voter is.
    */
   noteVoteResponse(term: number): void {
+    // The request was made before a restart, so its time is unknown. Measured from the clock's origin, the
+    // voter would seem very slow, and one lost vote would stall the next election for dozens of timeouts.
+    if (this.#voteWrite === null) return;
     if (this.server?.leaderId === null && this.server.currentTerm === term)
       this.#lateVote = { ms: this.#clock.nowMs() - this.#voteWrite.beganMs, nextTerm: term + 1 };
   }
@@ -98,7 +101,7 @@ export class ChartTimers {
   #stretchOf(timer: TimerName): number {
     const forDelay = timerStretch(timer, this.#lengths, this.#clock.recentDelayMs?.() ?? 0);
     if (timer !== 'electionTimeout' || this.server === null) return forDelay;
-    const { beganMs, endMs } = this.#voteWrite;
+    const { beganMs, endMs } = this.#voteWrite ?? { beganMs: 0, endMs: 0 };
     const othersMs = this.#lateVote.nextTerm === this.server.currentTerm ? this.#lateVote.ms : 0;
     const voteWriteMs = Math.max((endMs ?? this.#clock.nowMs()) - beganMs, othersMs);
     return Math.max(forDelay, electionStretch(this.server, this.#lengths, voteWriteMs));

@@ -63,7 +63,7 @@ export class ChartTimers {
    */
   noteVoteResponse(term: number): void {
     // The request was made before a restart, so its time is unknown. Measured from the clock's origin, the
-    // voter would seem very slow, and one lost vote would stall the next election for dozens of timeouts.
+    // voter could seem very slow, and one lost vote would stall the next election for dozens of timeouts.
     if (this.#voteWrite === null) return;
     if (this.server?.leaderId === null && this.server.currentTerm === term)
       this.#lateVote = { ms: this.#clock.nowMs() - this.#voteWrite.beganMs, nextTerm: term + 1 };

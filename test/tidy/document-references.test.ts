@@ -17,18 +17,43 @@ const tree = { paths, documents };
 /** Names that look like paths of the repository, and are not. */
 const exceptions = [
   // The build and the tools write these.
-  ...['dist', 'dist/{inspect,stately}', '.cache', '.cache/**', 'node_modules/**', 'raftchart-*.tgz'],
-  ...['*.ndjson', 'coverage.html', '{accepted-differences,violations}.txt', 'leader-2.ts'],
+  'dist',
+  'dist/{inspect,stately}',
+  '.cache',
+  '.cache/**',
+  'node_modules/**',
+  'raftchart-*.tgz',
+  '*.ndjson',
+  'coverage.html',
+  '{accepted-differences,violations}.txt',
+  'leader-2.ts',
   // Data directories, and what is in them.
-  ...['data', 'data/*', '{disks,forced-cluster,history,identity,state-machine,version}.json'],
+  'data',
+  'data/*',
+  '{disks,forced-cluster,history,identity,state-machine,version}.json',
   // Readers create these, or have them from etcd.
-  ...['{job,inventory}.{ts,js}', 'pod.js', '{setup,admin}.sh', 'dist/raftchart-thread.mjs', 'history.txt'],
-  ...['saved', 'saved/*', 'etcd.conf.yml', 'member/snap/db'],
-  ...['spec/{customer,shop}.machine.ts', 'generated/{actor,customer,shop}.ts'],
+  '{job,inventory}.{ts,js}',
+  'pod.js',
+  '{setup,admin}.sh',
+  'dist/raftchart-thread.mjs',
+  'history.txt',
+  'saved',
+  'saved/*',
+  'etcd.conf.yml',
+  'member/snap/db',
+  'spec/{customer,shop}.machine.ts',
+  'generated/{actor,customer,shop}.ts',
   // Import paths, groups, keys, timers and gRPC methods.
-  ...['raftchart', 'raftchart/{actors,client,node,testing,thread}', 'raftchart/{5,batch,shared,tables}'],
-  ...['machines/{clocks,parts,progress,retries}**', 'app', 'order/a7', 'chart/id', 'probeRetry/n2'],
-  ...['grpc.health.v1.Health/Check', 'Auth/RotateSigningKey'],
+  'raftchart',
+  'raftchart/{actors,client,node,testing,thread}',
+  'raftchart/{5,batch,shared,tables}',
+  'machines/{clocks,parts,progress,retries}**',
+  'app',
+  'order/a7',
+  'chart/id',
+  'probeRetry/n2',
+  'grpc.health.v1.Health/Check',
+  'Auth/RotateSigningKey',
 ];
 
 const UPGRADE_GUIDE = 'docs/server/upgrades.md';

@@ -186,9 +186,16 @@ export function unexpectedAtTheRoot(paths: readonly string[]): readonly string[]
 
 /** Each of these names means the same in every tool that has it. */
 const sharedNames = new Set([
-  ...['main.ts', 'command-line.ts', 'report.ts', 'dead-messages.ts'],
+  'main.ts',
+  'command-line.ts',
+  'report.ts',
+  'dead-messages.ts',
   // The simulator and the torture test have the same parts.
-  ...['history.ts', 'nemesis.ts', 'operator.ts', 'schedule.ts', 'shard-owners.ts'],
+  'history.ts',
+  'nemesis.ts',
+  'operator.ts',
+  'schedule.ts',
+  'shard-owners.ts',
 ]);
 
 /** A file of tools/ can be found by its name alone. */

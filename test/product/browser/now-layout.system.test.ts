@@ -157,7 +157,11 @@ const PLAYER_SCRIPT = `(() => {
 
 it('keeps the play buttons of a phone in their places, on the first screen', async () => {
   const { page, errors } = await pages.open(
-    ...['cluster n1 n2 n3 n4 n5', 'elect n1', 'settle', 'propose n1 "x=1"', 'settle'],
+    'cluster n1 n2 n3 n4 n5',
+    'elect n1',
+    'settle',
+    'propose n1 "x=1"',
+    'settle',
   );
   await page.setViewportSize({ width: 390, height: 844 });
   await page.locator('.moment .why-link').first().waitFor();
@@ -249,8 +253,12 @@ it.each([3, 5, 7])('keeps messages of %d servers apart on a phone', async (count
   const ids = Array.from({ length: count }, (_, position) => `n${position + 1}`);
   const leader = ids[Math.floor(count / 2)];
   const { page, errors } = await pages.open(
-    ...[`cluster ${ids.join(' ')}`, `elect ${leader}`, 'settle', `propose ${leader} "x=1"`],
-    ...[`propose ${leader} "y=2"`, `heartbeat ${leader}`],
+    `cluster ${ids.join(' ')}`,
+    `elect ${leader}`,
+    'settle',
+    `propose ${leader} "x=1"`,
+    `propose ${leader} "y=2"`,
+    `heartbeat ${leader}`,
   );
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.setViewportSize({ width: 390, height: 844 });

@@ -33,7 +33,13 @@ it('has one tab stop for servers, links, entries and messages each; arrow keys m
   await page.focus('button:text-is("Help")');
   expect(await nextStops(page, 11)).toEqual([
     'n1, leader, term 1, voted for itself',
-    ...['Kill', 'Pause', 'Time out now', 'Cut off', 'More', 'Key and value', 'Put'],
+    'Kill',
+    'Pause',
+    'Time out now',
+    'Cut off',
+    'More',
+    'Key and value',
+    'Put',
     'n1, entry 1: config, term 1, committed',
     'Cut the link n1–n2',
     'AppendEntriesRequest from n1 to n2, term 1',

@@ -15,9 +15,18 @@ beforeAll(async () => {
 
 /** n1 is killed. n2 and n3 have an entry that n4 lacks, so they refuse to vote for it; n5 votes. */
 const rejection = [
-  ...['cluster n1 n2 n3 n4 n5', 'elect n1', 'settle', 'partition n1 n2 n3 | n4 n5'],
-  ...['propose n1 "x=1"', 'settle', 'heal', 'crash n1', 'elect n4', 'saved n4'],
-  ...['deliver n4->n2 RequestVoteRequest', 'deliver n4->n3 RequestVoteRequest'],
+  'cluster n1 n2 n3 n4 n5',
+  'elect n1',
+  'settle',
+  'partition n1 n2 n3 | n4 n5',
+  'propose n1 "x=1"',
+  'settle',
+  'heal',
+  'crash n1',
+  'elect n4',
+  'saved n4',
+  'deliver n4->n2 RequestVoteRequest',
+  'deliver n4->n3 RequestVoteRequest',
   'deliver n4->n5 RequestVoteRequest',
 ];
 

@@ -113,9 +113,12 @@ export const backupScenarios: readonly Scenario[] = [
     async observe(system) {
       const source = await system.etcd().single();
       await transcript(source, [
-        ...['role add leftover', 'role grant-permission leftover readwrite emptied --from-key'],
-        ...['role grant-permission leftover read b d', 'role grant-permission leftover write c e'],
-        ...['user add bob:secret', 'user grant-role bob leftover'],
+        'role add leftover',
+        'role grant-permission leftover readwrite emptied --from-key',
+        'role grant-permission leftover read b d',
+        'role grant-permission leftover write c e',
+        'user add bob:secret',
+        'user grant-role bob leftover',
       ]);
       const file = await fillAndSave(system, source);
       emptyPermissionKey(file, 'emptied');

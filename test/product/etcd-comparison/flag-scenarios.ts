@@ -12,8 +12,17 @@ const key = bytes('app/a');
 
 /** Runs a shell script where no other machine can reach it. Its processes end with it. */
 const isolated = (script: string) => [
-  ...['unshare', '--map-root-user', '--net', '--pid', '--mount-proc', '--fork', '--kill-child'],
-  ...['sh', '-c', `ip link set lo up && ip -6 address show lo | grep -q ::1 && { ${script}; }`, 'sh'],
+  'unshare',
+  '--map-root-user',
+  '--net',
+  '--pid',
+  '--mount-proc',
+  '--fork',
+  '--kill-child',
+  'sh',
+  '-c',
+  `ip link set lo up && ip -6 address show lo | grep -q ::1 && { ${script}; }`,
+  'sh',
 ];
 
 async function startWith(system: System, flags: Flags) {

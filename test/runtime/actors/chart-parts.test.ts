@@ -9,8 +9,11 @@ function parts(): unknown[] {
   circular.self = circular;
   return [
     ...['remind', 'expire'].flatMap((type) => [raise({ type }), sendTo('child', { type }), not(type), type]),
-    ...[assign({ count: 1 }), assign({ count: () => 1 }), assign({ count: () => 2 })],
-    ...[and(['one', 'two']), and(['one', () => true])],
+    assign({ count: 1 }),
+    assign({ count: () => 1 }),
+    assign({ count: () => 2 }),
+    and(['one', 'two']),
+    and(['one', () => true]),
     ...[1n, 2n, circular].map((params) => ({ type: 'charge', params })),
   ];
 }

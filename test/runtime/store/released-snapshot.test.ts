@@ -12,7 +12,12 @@ const released = Buffer.from(
 );
 const commands = [
   { kind: 'announce', member: key('n1'), name: key('one'), clientUrls: [key('http://a')] } as const,
-  ...[put('a', '1'), put('a', '2'), put('b', '3'), del('b'), put('c', 'x'), compact(3)],
+  put('a', '1'),
+  put('a', '2'),
+  put('b', '3'),
+  del('b'),
+  put('c', 'x'),
+  compact(3),
 ];
 
 it('a snapshot of the first release is restored, and the same state still gives the same bytes', () => {

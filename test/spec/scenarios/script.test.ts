@@ -252,8 +252,14 @@ describe('the network of scenarios', () => {
 
 describe('a revised scenario', () => {
   const written = [
-    ...['# a story', 'cluster n1 n2', 'elect n1', 'saved n1'],
-    ...['deliver n2->n1', 'expect n1 leader term 1', '', 'expect n2 term 0'],
+    '# a story',
+    'cluster n1 n2',
+    'elect n1',
+    'saved n1',
+    'deliver n2->n1',
+    'expect n1 leader term 1',
+    '',
+    'expect n2 term 0',
   ];
 
   test('has the actual traces and values, and no impossible commands', () => {
@@ -261,8 +267,13 @@ describe('a revised scenario', () => {
 
     const commands = revised.filter((line) => !line.startsWith(' '));
     expect(commands).toEqual([
-      ...['# a story', 'cluster n1 n2', 'elect n1', 'saved n1'],
-      ...['expect n1 candidate.nominee term 1', '', 'expect n2 term 0'],
+      '# a story',
+      'cluster n1 n2',
+      'elect n1',
+      'saved n1',
+      'expect n1 candidate.nominee term 1',
+      '',
+      'expect n2 term 0',
     ]);
     expect(revised).toContain('    n1 has saved: term 1, vote n1, log empty');
   });

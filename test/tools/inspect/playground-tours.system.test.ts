@@ -14,8 +14,17 @@ const texts = Object.fromEntries(
 describe('tours', () => {
   test('a tour has the title of its scenario and a step for each sentence', () => {
     const script = [
-      ...['# A title', '', '# One sentence', '# goes on.', 'cluster n1', '    n1: down => follower.silent'],
-      ...['elect n1', '', '# Another one.', 'settle', ''],
+      '# A title',
+      '',
+      '# One sentence',
+      '# goes on.',
+      'cluster n1',
+      '    n1: down => follower.silent',
+      'elect n1',
+      '',
+      '# Another one.',
+      'settle',
+      '',
     ].join('\n');
 
     const tour = readTour('some/where/a-story.scenario.txt', script);
@@ -49,7 +58,12 @@ describe('tours', () => {
 
   test('a step points at parts of the page, notes are not told, and the last step is a task', () => {
     const script = [
-      ...['# A title', '', 'cluster n1 n2', '# A note.', 'settle', ''],
+      '# A title',
+      '',
+      'cluster n1 n2',
+      '# A note.',
+      'settle',
+      '',
       ...[
         '# n1 leads.',
         'point at the election of n1, n1->n2, entry 1 of n2, the chart',
@@ -57,7 +71,11 @@ describe('tours', () => {
         'settle',
         '',
       ],
-      ...['# It sends heartbeats.', 'heartbeat n1', 'point at n1', 'settle', ''],
+      '# It sends heartbeats.',
+      'heartbeat n1',
+      'point at n1',
+      'settle',
+      '',
       ...[
         '# Make n2 the leader.',
         'task n2 leads',

@@ -93,7 +93,12 @@ describe('the commands of a playground', () => {
     playground.perform('heal');
 
     expect(moments.map((one) => (one.type === '@raftchart.note' ? one.note.kind : one.type))).toEqual([
-      ...['command', 'partition', 'lost', 'lost', 'command', 'partition'],
+      'command',
+      'partition',
+      'lost',
+      'lost',
+      'command',
+      'partition',
     ]);
     expect(sides).toEqual([['n1'], ['n2', 'n3']]);
     expect(textsOf(moments, 'partition')).toEqual(['n1 | n2 n3', 'All links are restored.']);
@@ -120,7 +125,10 @@ describe('the commands of a playground', () => {
     playground.perform('restart n2');
 
     expect(moments.map((one) => (one.type === '@raftchart.note' ? one.note.kind : one.type))).toEqual([
-      ...['story', 'command', 'up', '@raftchart.step'],
+      'story',
+      'command',
+      'up',
+      '@raftchart.step',
     ]);
     expect(textsOf(moments, 'command')).toEqual(['restart n2']);
   });

@@ -30,9 +30,14 @@ describe('the steps of a program', () => {
       message.type === '@xstate.snapshot' ? [`${message.sessionId} ${message.event?.type}`] : [],
     );
     expect(steps.slice(0, 8)).toEqual([
-      ...['shop xstate.init', 'warehouse xstate.init'],
-      ...['shop ORDER', 'warehouse RESERVE', 'shop RESERVED'],
-      ...['shop ORDER', 'warehouse RESERVE', 'shop SOLD_OUT'],
+      'shop xstate.init',
+      'warehouse xstate.init',
+      'shop ORDER',
+      'warehouse RESERVE',
+      'shop RESERVED',
+      'shop ORDER',
+      'warehouse RESERVE',
+      'shop SOLD_OUT',
     ]);
   });
 

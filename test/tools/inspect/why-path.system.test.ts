@@ -15,9 +15,14 @@ import { twoSides } from '../../../tools/inspect/why/two-sides.ts';
 
 /** n1 has led and is killed. n2 and n3 have given up on it when n3 asks for votes. */
 const commands = [
-  ...['cluster n1 n2 n3', 'elect n1', 'settle', 'crash n1'],
-  ...['timeout n2 minimumElectionTimeout', 'timeout n3 minimumElectionTimeout'],
-  ...['timeout n3 electionTimeout', 'settle'],
+  'cluster n1 n2 n3',
+  'elect n1',
+  'settle',
+  'crash n1',
+  'timeout n2 minimumElectionTimeout',
+  'timeout n3 minimumElectionTimeout',
+  'timeout n3 electionTimeout',
+  'settle',
 ];
 
 function played(script: readonly string[]) {
@@ -48,7 +53,11 @@ describe('the path of causes', () => {
 
   test('ends at the client that began it', () => {
     const { timeline, run, explainer, momentOf } = played([
-      ...['cluster n1 n2 n3', 'elect n1', 'settle', 'propose n1 "x=1"', 'settle'],
+      'cluster n1 n2 n3',
+      'elect n1',
+      'settle',
+      'propose n1 "x=1"',
+      'settle',
     ]);
 
     const path = pathTo(timeline, explainer, momentOf('x=1 is committed'));
@@ -137,7 +146,9 @@ describe('the order of the attempts', () => {
         'settle',
         'mend n1->n2',
       ],
-      ...['crash n1', 'elect n2', 'settle'],
+      'crash n1',
+      'elect n2',
+      'settle',
     ]);
 
     expect(shown[0]).toMatchObject({ isTaken: false, conditions: [{ name: 'logIsUpToDate', holds: false }] });

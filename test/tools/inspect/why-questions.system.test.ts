@@ -69,8 +69,13 @@ describe('why an entry is not committed', () => {
   test('because the leader has not heard of a copy yet', () => {
     const { ask } = playedUntil(
       [
-        ...['cluster n1 n2 n3', 'elect n1', 'settle', 'propose n1 "x"', 'saved n1'],
-        ...['deliver n1->n2 AppendEntriesRequest', 'saved n2'],
+        'cluster n1 n2 n3',
+        'elect n1',
+        'settle',
+        'propose n1 "x"',
+        'saved n1',
+        'deliver n1->n2 AppendEntriesRequest',
+        'saved n2',
       ].join('\n'),
     );
 
@@ -80,8 +85,13 @@ describe('why an entry is not committed', () => {
   test('during a change of members: both majorities are needed (§6)', () => {
     const { ask } = playedUntil(
       [
-        ...['cluster n1 n2 n3', 'elect n1', 'settle', 'add n4', 'partition n1 n4 | n2 n3'],
-        ...['reconfigure n1 addVoter n4, remove n3', 'settle'],
+        'cluster n1 n2 n3',
+        'elect n1',
+        'settle',
+        'add n4',
+        'partition n1 n4 | n2 n3',
+        'reconfigure n1 addVoter n4, remove n3',
+        'settle',
       ].join('\n'),
     );
 
@@ -93,7 +103,13 @@ describe('why an entry is not committed', () => {
   test('if the leader does not have it', () => {
     const { ask } = playedUntil(
       [
-        ...['cluster n1 n2 n3', 'elect n1', 'settle', 'propose n1 "x"', 'saved n1', 'crash n1', 'elect n2'],
+        'cluster n1 n2 n3',
+        'elect n1',
+        'settle',
+        'propose n1 "x"',
+        'saved n1',
+        'crash n1',
+        'elect n2',
         ...[
           'saved n2',
           'deliver n2->n3 RequestVoteRequest',

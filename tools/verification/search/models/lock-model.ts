@@ -42,7 +42,14 @@ const facts: ReadonlySet<string> = new Set<LockRequestEvent['type']>([
 
 const usualActions = ['time', 'edge', 'execute', 'execute', 'respond', 'respond', 'turn', 'expire', 'again'];
 const optionalActions = [
-  ...['renew', 'renew', 'lag', 'timeOut', 'refuse', 'endJob', 'timer', 'pause'],
+  'renew',
+  'renew',
+  'lag',
+  'timeOut',
+  'refuse',
+  'endJob',
+  'timer',
+  'pause',
   // Withdrawals, changes of the known leader, and events that an edit adds.
   ...chartEvents.lockRequest.filter((type) => !facts.has(type)),
 ];

@@ -49,8 +49,15 @@ const EXCUSE_TICKS = 1000;
 
 /** The problems that faults explain. */
 const expectedProblems: readonly TransportProblem['kind'][] = [
-  ...['unreachablePeer', 'silentPeer', 'handshakeTimeout', 'clockSkew', 'slowStateMachine'],
-  ...['diskFull', 'diskHasRoom', 'slowDisk', 'damagedPart'],
+  'unreachablePeer',
+  'silentPeer',
+  'handshakeTimeout',
+  'clockSkew',
+  'slowStateMachine',
+  'diskFull',
+  'diskHasRoom',
+  'slowDisk',
+  'damagedPart',
   // A member that dies before it has read a rejection learns the cluster version only from the next one.
   'wrongVersion',
 ] as TransportProblem['kind'][];

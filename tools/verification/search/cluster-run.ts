@@ -1,6 +1,6 @@
 /**
  * One run of a small cluster. Servers are copy-on-write and shared between runs, so a search can keep
- * thousands of runs and execute tens of thousands of phases per second.
+ * thousands of runs.
  */
 
 import type { Server, StepEffects, Timeout, TimerName } from '../../../generated/server/role.ts';

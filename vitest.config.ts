@@ -184,7 +184,12 @@ const configuration: ViteUserConfigFnObject = ({ mode }) => ({
       // Each project reads this file anew, and needs the mode for that. `protocol` always imports the
       // sources.
       ...(project.name !== 'protocol' && { mode }),
-      test: { ...project, exclude: projects.slice(0, index).flatMap(({ include }) => include) },
+      test: {
+        ...project,
+        exclude: projects.slice(0, index).flatMap(({ include }) => include),
+        // No limit of its own: a project would inherit the one above, and then ignore `--maxWorkers`.
+        maxWorkers: 0,
+      },
     })),
   },
 });

@@ -53,6 +53,21 @@ it('a project from the Raft template may have tests without `expect`', () => {
   expect(status, stderr).toBe(0);
 });
 
+it('--maxWorkers limits the workers of a project', () => {
+  const cwd = newDirectory();
+  cpSync(join(repository, 'vitest.config.ts'), join(cwd, 'vitest.config.ts'));
+  symlinkSync(join(repository, 'node_modules'), join(cwd, 'node_modules'));
+  mkdirSync(join(cwd, 'test'));
+  const text = `import { expect, it } from 'vitest';
+    it('runs in the first worker', () => expect(process.env.VITEST_POOL_ID).toBe('1'));`;
+  for (const name of ['one', 'other']) writeFileSync(join(cwd, `test/${name}.test.ts`), text);
+
+  const words = ['node_modules/vitest/vitest.mjs', 'run', '--reporter=dot', '--maxWorkers=1'];
+  const { status, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+
+  expect(status, stderr).toBe(0);
+});
+
 it("a project inside the checkout runs with vitest's defaults", () => {
   const checkout = newDirectory();
   const cwd = join(checkout, 'shop');

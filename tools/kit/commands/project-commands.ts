@@ -28,8 +28,6 @@ export async function runProjectCommand({
 }: ProjectInvocation): Promise<number> {
   const project = process.cwd();
   const [name = '', ...rest] = words;
-  if (hasOwnRaft && isRaftCommand(name)) return runRaftTool(project, name, rest);
-  if (hasOwnRaft && name === 'start') return startOwnRaft(project, rest);
   let exitCode = 0;
   const end = (code: number) => {
     exitCode = code;
@@ -37,6 +35,8 @@ export async function runProjectCommand({
   const program = new Command('raftchart').exitOverride();
   program.addCommand(newCommand({ raftchart }).exitOverride());
   try {
+    if (hasOwnRaft && isRaftCommand(name)) return await runRaftTool(project, name, rest);
+    if (hasOwnRaft && name === 'start') return await startOwnRaft(project, rest);
     if (name !== 'new' && !hasOwnRaft) {
       rejectOldXState(project, name);
       await addProjectCommands(program, end);

@@ -4,7 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { runProjectCommand } from '../../../../tools/kit/commands/project-commands.ts';
 import { prepareTools, runRaftTool } from '../../../../tools/kit/commands/raft/raft-tools.ts';
 import { linkPackage } from '../../../product/packaging/packed-package.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
@@ -49,9 +50,15 @@ it('runs with its own tools if its spec has the properties, but not the proved m
   expect(generatorOf(project)).toBe('earlier');
 });
 
-it('names the kit that it needs, if that is gone', () => {
+it.each(['generate', 'start'])('%s names the kit that it needs, if that is gone', async (name) => {
   const project = earlierProject();
   rmSync(join(project, 'packages'), { recursive: true });
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(process, 'cwd').mockReturnValue(project);
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
 
-  expect(() => prepareTools(project)).toThrow('needs the tools of raftchart-kit 0.1.0');
+  const exitCode = await runProjectCommand({ words: [name], raftchart: '', hasOwnRaft: true });
+
+  expect(exitCode).toBe(2);
+  expect(write).toHaveBeenCalledWith(expect.stringContaining('needs the tools of raftchart-kit 0.1.0'));
 });

@@ -48,12 +48,10 @@ export class Promises {
     const vouched = hosts.filter(
       ({ id }) => problems.length === 0 && members.some((member) => member.id === id),
     );
-    for (const { id, replicas, program } of vouched) {
+    for (const { id, life, program } of vouched) {
       // A restored host serves its groups a little before `openHost` resolves, because that polls for the end
       // of the restore. Until then there is no member to ask.
-      const serves =
-        replicas.length > 0 && replicas.every(({ running, state }) => running && state.leaderId !== null);
-      if (world.plan.isRestored && program === null && serves) continue;
+      if (world.plan.isRestored && life !== null && program === null) continue;
       const sinceTick = this.#sinceTicks.get(`${id} is not ready`) ?? askedTick;
       if (sinceTick < askedTick - GRACE_TICKS && program?.member.isReady() !== true)
         world.fail('status', id, `admin status reports no problem, although ${id} has long not been ready.`);

@@ -11,7 +11,13 @@ import type { ClientEnvironment, Network } from '../system/environment.ts';
 import { systemClientEnvironment } from '../system/system-client-environment.ts';
 import { reloadingAuthority } from '../tls/certificate-files.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
-import { type SelfSignedTls, type TlsFiles, type TlsOptions, tlsOptions } from '../tls/tls-options.ts';
+import {
+  ONE_HANDSHAKE,
+  type SelfSignedTls,
+  type TlsFiles,
+  type TlsOptions,
+  tlsOptions,
+} from '../tls/tls-options.ts';
 import { type DialCredentials, dial } from '../transport/dial.ts';
 import { addressIn, addressOf, isThisMachine } from '../transport/endpoint.ts';
 import type { PeerAddress } from '../transport/tcp-transport-options.ts';
@@ -117,7 +123,7 @@ function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCred
     get certificates() {
       return authority();
     },
-    contextFor: ({ ca }) => ({ ca, minVersion, maxVersion, ciphers }),
+    contextFor: ({ ca }) => ({ ca, minVersion, maxVersion, ciphers, secureOptions: ONE_HANDSHAKE }),
     check: () => null,
     checksServers: true,
   };

@@ -1,6 +1,13 @@
 /** The TLS options, for both client and peer connections. */
 
+import { constants } from 'node:crypto';
 import type { TypesOf } from '../../base/option-checks.ts';
+
+/**
+ * The `secureOptions` of every port and client. Certificates are checked once, after the first handshake. In
+ * a second one of TLS 1.2, the remote end could present any other certificate, and so act as another user.
+ */
+export const ONE_HANDSHAKE = constants.SSL_OP_NO_RENEGOTIATION;
 
 export type TlsOptions = TlsFiles | SelfSignedTls;
 

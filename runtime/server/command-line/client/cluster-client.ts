@@ -9,6 +9,7 @@ import { reloadingAuthority } from '../../../node/tls/certificate-files.ts';
 import { TlsCredentials } from '../../../node/tls/credentials.ts';
 import { connectTrusting } from '../../../node/tls/same-name-authorities.ts';
 import { serverNameOf } from '../../../node/tls/server-name.ts';
+import { ONE_HANDSHAKE } from '../../../node/tls/tls-options.ts';
 import { CERTIFICATE_USER_HEADER } from '../../api/http/certificate-user.ts';
 import { CommandLineError, say } from '../command-errors.ts';
 import type { ClientSettings, ClientTls, User } from './client-settings.ts';
@@ -133,7 +134,7 @@ function tlsOptionsOf({ trustedCaFile, own, skipsVerification }: ClientTls): () 
     const trusted = current();
     // Node's agent reuses connections, but leaves their verification to OpenSSL.
     const createConnection = trusted.sameNameCas && ((options: object) => connectTrusting(trusted, options));
-    return { ...trusted, ...verification, createConnection, defaultPort: 443 };
+    return { ...trusted, ...verification, createConnection, secureOptions: ONE_HANDSHAKE, defaultPort: 443 };
   };
 }
 

@@ -7,6 +7,7 @@ import { InvalidOptionsError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { isShortage } from '../../raft/storage/storage-errors.ts';
 import { decodeAs, encodingOf } from '../text-files/decode-text.ts';
+import { asPem } from './certificate.ts';
 import { type RevocationList, revocationListsIn } from './revocation-list.ts';
 import type { TlsFiles } from './tls-options.ts';
 
@@ -15,6 +16,8 @@ export interface Certificates {
   readonly key: string;
   /** If undefined, the public CAs are trusted. */
   readonly ca?: string;
+  /** The certificates in `ca`. */
+  readonly authorities?: readonly X509Certificate[];
   /** The trusted CAs that share their name with another one, if there are any. */
   readonly sameNameCas?: readonly X509Certificate[];
   readonly revoked?: readonly RevocationList[];
@@ -53,7 +56,7 @@ export function readTrustedAuthority(path: string) {
   const sameNameCas = certificates.filter((one) =>
     certificates.some((other) => other.subject === one.subject && !other.raw.equals(one.raw)),
   );
-  return { ca: pem, ...(sameNameCas.length > 0 && { sameNameCas }) };
+  return { ca: pem, authorities: certificates, ...(sameNameCas.length > 0 && { sameNameCas }) };
 }
 
 /** OpenSSL's X509_CERT_AUX in DER: the certificate is trusted for serverAuth and for clientAuth. */
@@ -65,10 +68,7 @@ const TRUSTED_USES = Buffer.from('3016301406082b0601050507030106082b060105050703
  * ignore it.
  */
 function asTrustAnchor({ raw }: X509Certificate): string {
-  const lines = Buffer.concat([raw, TRUSTED_USES])
-    .toString('base64')
-    .replace(/.{64}(?=.)/g, '$&\n');
-  return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}\n-----END TRUSTED CERTIFICATE-----\n`;
+  return asPem('TRUSTED CERTIFICATE', Buffer.concat([raw, TRUSTED_USES]));
 }
 
 function readRevoked(path: string): readonly RevocationList[] {

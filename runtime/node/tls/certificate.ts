@@ -53,12 +53,16 @@ export function issueCertificate(request: CertificateRequest): IssuedCertificate
   );
   const signature = sign('sha256', content, issuer === undefined ? privateKey : createPrivateKey(issuer.key));
   const certificate = der(SEQUENCE, content, algorithm, der(0x03, Buffer.of(0), signature));
-  const lines = certificate.toString('base64').replace(/.{64}(?=.)/g, '$&\n');
   return {
     name,
-    cert: `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`,
+    cert: asPem('CERTIFICATE', certificate),
     key: privateKey.export({ type: 'pkcs8', format: 'pem' }) as string,
   };
+}
+
+export function asPem(label: string, content: Buffer): string {
+  const lines = content.toString('base64').replace(/.{64}(?=.)/g, '$&\n');
+  return `-----BEGIN ${label}-----\n${lines}\n-----END ${label}-----\n`;
 }
 
 /** Encodes a tag, a length and a value. Go's parser rejects a length that is not minimally encoded. */

@@ -61,6 +61,10 @@ export function extensionsIn(certificate: Buffer): Extension[] {
   });
 }
 
+/** The signature algorithm of a certificate in DER, with its parameters, in hex. Throws if malformed. */
+export const signatureAlgorithmOf = (certificate: Buffer) =>
+  fieldsOf(valuesIn(certificate)[0])[1]?.content.toString('hex') ?? '';
+
 function listIn(der: Buffer): RevocationList {
   const fields = signedFieldsIn(der);
   // The entries, if any, follow the dates. In a certificate, which looks similar, the dates are nested.

@@ -1,29 +1,47 @@
 /**
  * Verifies certificates if several trusted CAs have one name, as during a rotation. Without key identifiers,
- * OpenSSL tries only one of them and reports a bad signature. Go tries them all.
+ * OpenSSL tries only one of them and reports a bad signature. Go tries them all. This check must admit
+ * nothing that OpenSSL would refuse with the right CA, so it refuses what it does not implement.
  */
 
 import { createHook } from 'node:async_hooks';
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import {
   type ConnectionOptions,
   checkServerIdentity,
   connect,
   createSecureContext,
-  type DetailedPeerCertificate,
   type TLSSocket,
 } from 'node:tls';
+import { hasSigned, isCurrent, linkedByName } from './certificate-chain.ts';
 import type { Certificates } from './certificate-files.ts';
-import { serialNumberOf } from './remote-certificate.ts';
-import { extensionsIn, isRevoked } from './revocation-list.ts';
+import { extensionsIn, signatureAlgorithmOf } from './revocation-list.ts';
 
-const PURPOSES = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' };
-type Role = keyof typeof PURPOSES;
+/** For each role, its extended key usage, and the bits of the key usage of which it needs one. */
+const ROLES = {
+  server: { purpose: '1.3.6.1.5.5.7.3.1', usageBits: 0xa8 },
+  client: { purpose: '1.3.6.1.5.5.7.3.2', usageBits: 0x88 },
+};
+type Role = keyof typeof ROLES;
 
 const BASIC_CONSTRAINTS = '551d13';
-const NAME_CONSTRAINTS = '551d1e';
-/** The key usage, the alternative names and the extended key usage. */
-const KNOWN_EXTENSIONS = ['551d0f', '551d11', '551d25'];
+const KEY_USAGE = '551d0f';
+/** The alternative names and the extended key usage. */
+const KNOWN_EXTENSIONS = ['551d11', '551d25'];
+/**
+ * What OpenSSL enforces even if it is not critical: name constraints, Netscape's certificate type, proxy
+ * certificates, and the two extensions of RFC 3779.
+ */
+const ENFORCED_EXTENSIONS = /^(551d1e|6086480186f8420101|2b060105050701(0e|07|08))$/;
+/** RSA, RSA-PSS and ECDSA with SHA-256, SHA-384 or SHA-512; Ed25519 and Ed448. */
+const STRONG_SIGNATURES = [
+  /^06092a864886f70d01010[b-d]/,
+  /^06092a864886f70d01010a30..a0..30..060960864801650304020[1-3]/,
+  /^06082a8648ce3d04030[2-4]/,
+  /^06032b657[01]/,
+];
+/** The key type EC, followed by the parameters of a curve instead of its name. */
+const EXPLICIT_CURVE = Buffer.from('06072a8648ce3d020130', 'hex');
 
 /** Like `tls.connect`. With an untrusted server, the socket is destroyed before it sends any data. */
 export function connectTrusting(trusted: Certificates, options: ConnectionOptions): TLSSocket {
@@ -32,9 +50,8 @@ export function connectTrusting(trusted: Certificates, options: ConnectionOption
   const socket = connect({ ...options, rejectUnauthorized: false }, () => {
     const code = socket.authorizationError;
     const rejection = Object.assign(new Error(`its certificate was rejected (${code})`), { code });
-    const error =
-      checkIdentity(host, socket.getPeerCertificate(true)) ??
-      (isTrusted(socket, trusted, 'server') ? undefined : rejection);
+    const isAccepted = isTrusted(socket, trusted, 'server', options.ciphers);
+    const error = isAccepted ? checkIdentity(host, socket.getPeerCertificate()) : rejection;
     if (error !== undefined) socket.destroy(error);
   });
   return socket;
@@ -61,13 +78,16 @@ export function ignoringStaleErrors(beginHandshake: () => void): void {
 }
 
 /** Whether the remote end, which has `role`, has a certificate from a trusted CA. */
-export function isTrusted(socket: TLSSocket, trusted: Certificates, role: Role): boolean {
+export function isTrusted(socket: TLSSocket, trusted: Certificates, role: Role, ciphers?: string): boolean {
   if (String(socket.authorizationError) !== 'CERT_SIGNATURE_FAILURE') return socket.authorized;
   try {
-    const chain = signedChain(socket.getPeerCertificate(true), trusted.sameNameCas ?? []);
-    // This throws if OpenSSL considers a key or a digest too weak.
-    createSecureContext({ cert: chain.join('') });
-    return chain.every((link, depth) => isUsable(link, depth, role) && !isListed(link, trusted));
+    const chain = signedChain(linkedByName(socket), trusted.sameNameCas ?? []);
+    // This throws if a key is too short for OpenSSL's security level, which `ciphers` can raise.
+    createSecureContext({ cert: chain.join(''), ciphers });
+    // The signature of the trusted CA's own certificate does not count.
+    return (
+      chain.slice(0, -1).every(hasStrongSignature) && chain.every((link, at) => isUsable(link, at, role))
+    );
   } catch {
     // A chain that is too weak, or cannot be parsed or verified, is not trusted.
     return false;
@@ -75,35 +95,29 @@ export function isTrusted(socket: TLSSocket, trusted: Certificates, role: Role):
 }
 
 /** Returns the certificate and its issuers, up to one of `authorities`. Throws if there is no such chain. */
-function signedChain(
-  sent: DetailedPeerCertificate,
-  authorities: readonly X509Certificate[],
-): X509Certificate[] {
-  const link = new X509Certificate(sent.raw);
-  const isIssuer = (ca: X509Certificate) => ca.ca && link.checkIssued(ca) && link.verify(ca.publicKey);
-  const anchor = authorities.filter(isCurrent).find(isIssuer);
-  if (anchor !== undefined) return [link, anchor];
-  const next = sent.issuerCertificate ?? sent;
-  if (next === sent || !isIssuer(new X509Certificate(next.raw))) throw new Error('No trusted CA signed it.');
-  return [link, ...signedChain(next, authorities)];
+function signedChain(sent: X509Certificate[], authorities: readonly X509Certificate[]): X509Certificate[] {
+  for (const [at, link] of sent.entries()) {
+    const isIssuer = (ca?: X509Certificate) => ca?.ca === true && isCurrent(ca) && hasSigned(ca, link);
+    const anchor = authorities.find(isIssuer);
+    if (anchor !== undefined) return [...sent.slice(0, at + 1), anchor];
+    if (!isIssuer(sent[at + 1])) break;
+  }
+  throw new Error('No trusted CA signed it.');
 }
 
-/**
- * Node reports only OpenSSL's last error, so the bad signature may hide any other (RFC 5280 §6.1). A
- * restriction that is not implemented here, such as a name constraint, makes the certificate unusable.
- */
+const hasStrongSignature = ({ raw }: X509Certificate) =>
+  STRONG_SIGNATURES.some((algorithm) => algorithm.test(signatureAlgorithmOf(raw)));
+
+/** Node reports only OpenSSL's last error, so the bad signature may hide any other (RFC 5280 §6.1). */
 function isUsable(link: X509Certificate, depth: number, role: Role): boolean {
-  if (!isCurrent(link) || link.keyUsage?.includes(PURPOSES[role]) === false) return false;
+  const { purpose, usageBits } = ROLES[role];
+  if (!isCurrent(link) || link.raw.includes(EXPLICIT_CURVE)) return false;
+  if (link.keyUsage?.includes(purpose) === false) return false;
   return extensionsIn(link.raw).every(({ id, isCritical, value }) => {
     // The limit on the CAs below this one, if any, follows the flag `cA`.
     if (id === BASIC_CONSTRAINTS) return depth - 1 <= (value[7] ?? depth);
-    return id !== NAME_CONSTRAINTS && (!isCritical || KNOWN_EXTENSIONS.includes(id));
+    // The bits follow the tag, the length and the number of unused bits. `ca` has checked those of an issuer.
+    if (id === KEY_USAGE) return depth > 0 || ((value[3] ?? 0) & usageBits) !== 0;
+    return !ENFORCED_EXTENSIONS.test(id) && (!isCritical || KNOWN_EXTENSIONS.includes(id));
   });
 }
-
-const isCurrent = ({ validFrom, validTo }: X509Certificate) =>
-  Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo);
-
-/** The usual check for revocation follows Node's chain, which ends with the wrong CA. */
-const isListed = (link: X509Certificate, { revoked = [] }: Certificates) =>
-  link.issuer !== link.subject && isRevoked(revoked, serialNumberOf(link), link.raw);

@@ -94,11 +94,10 @@ export class TlsAcceptor {
     if (accepted === undefined) return void socket.destroy();
     this.#pending.delete(key);
     const { credentials, onSecure, onUntrusted, onFailure } = this.#options;
-    socket.authorized = isTrusted(socket, this.#certificates, 'client');
+    const { ciphers } = credentials.contextFor(this.#certificates);
+    socket.authorized = isTrusted(socket, this.#certificates, 'client', ciphers);
     const failure =
-      isMutual && !socket.authorized
-        ? explainTlsFailure(null, socket)
-        : credentials.check(() => socket.getPeerCertificate(true));
+      isMutual && !socket.authorized ? explainTlsFailure(null, socket) : credentials.check(socket);
     if (failure === null) return onSecure(socket, accepted);
     if (onUntrusted !== undefined) return onUntrusted(socket, failure, accepted);
     onFailure?.(failure, socket.remoteAddress);

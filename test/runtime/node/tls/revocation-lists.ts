@@ -1,4 +1,4 @@
-/** Certificate revocation lists in DER, with only the fields that a server reads. */
+/** Certificate revocation lists in DER, without a valid signature, which no server checks. */
 
 import { X509Certificate } from 'node:crypto';
 import type { IssuedCertificate } from '../../../../runtime/node/tls/certificate.ts';
@@ -6,7 +6,9 @@ import type { IssuedCertificate } from '../../../../runtime/node/tls/certificate
 export function der(tag: number, ...parts: Buffer[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;
-  const lengthBytes = length < 128 ? [length] : [0x82, length >> 8, length & 255];
+  // Go's parser needs the shortest form.
+  const long = length < 256 ? [0x81, length] : [0x82, length >> 8, length & 255];
+  const lengthBytes = length < 128 ? [length] : long;
   return Buffer.concat([Buffer.of(tag, ...lengthBytes), content]);
 }
 
@@ -26,8 +28,8 @@ export function revocationList(
   const entries = revoked.map(({ cert }) =>
     der(0x30, der(0x02, Buffer.from(new X509Certificate(cert).serialNumber, 'hex')), date, ...extensions),
   );
-  return der(
-    0x30,
-    der(0x30, der(0x30), issuer, date, date, ...(entries.length > 0 ? [der(0x30, ...entries)] : [])),
-  );
+  const algorithm = der(0x30, der(0x06, Buffer.from('2a8648ce3d040302', 'hex')));
+  const fields = [der(0x02, Buffer.of(1)), algorithm, issuer, date, date];
+  if (entries.length > 0) fields.push(der(0x30, ...entries));
+  return der(0x30, der(0x30, ...fields), algorithm, der(0x03, Buffer.of(0, 0)));
 }

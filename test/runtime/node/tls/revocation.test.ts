@@ -5,8 +5,10 @@ import { request } from 'node:https';
 import { expect, it } from 'vitest';
 import { type IssuedCertificate, issueCertificate } from '../../../../runtime/node/tls/certificate.ts';
 import { serve } from '../../server/api/served.ts';
+import { admittedBy, CHAINS, expectedOf, filesFor } from './certificate-tables.ts';
 import { attribute, der, nameOf, revocationList } from './revocation-lists.ts';
 import { certificateDirectory, certificateFrom, inDays, makeAuthority } from './test-certificates.ts';
+import { PORTS } from './tls-ports.ts';
 
 const root = makeAuthority('root');
 const issued = { hosts: [], notAfter: inDays(1), issuer: root, isAuthority: true };
@@ -91,4 +93,11 @@ it('a certificate stays revoked while the file ends inside its list', async () =
   writeFileSync(crlFile, lists.slice(0, -40));
 
   expect(await servesAnn(address)).toBe(false);
+});
+
+// The system tier has the other ports, but runs with another version of Node, which links chains differently.
+it('revocation holds for the verified chain, whatever else a client sends, and in whatever order', async () => {
+  const port = await PORTS[0].open(filesFor(CHAINS));
+
+  expect(await admittedBy(port, CHAINS, 'TLSv1.3')).toEqual(expectedOf('raftchart', CHAINS));
 });

@@ -1,11 +1,16 @@
 /** The three kinds of ports that accept TLS, for tests that put the same question to each. */
 
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { type ConnectionOptions, connect } from 'node:tls';
+import { connect, createServer, type SecureContextOptions } from 'node:tls';
 import { onTestFinished } from 'vitest';
 import { encodeHeader, NO_CALL, PROTOCOL_VERSION } from '../../../../runtime/node/clients/protocol.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { systemClientEnvironment } from '../../../../runtime/node/system/system-client-environment.ts';
+import { TlsCredentials } from '../../../../runtime/node/tls/credentials.ts';
 import type { TlsFiles } from '../../../../runtime/node/tls/tls-options.ts';
+import { dial } from '../../../../runtime/node/transport/dial.ts';
 import { decodeReply } from '../../../../runtime/node/transport/handshake.ts';
 import { LENGTH_BYTES } from '../../../../runtime/raft/transport/message-frame.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
@@ -17,12 +22,12 @@ import { hello, LOOPBACK, nowhere, serve as servePeer } from '../transport/tcp-c
 export interface OpenPort {
   readonly port: number;
   /** Whether the port serves a client with these options. */
-  admits(client: ConnectionOptions): Promise<boolean>;
+  admits(client: SecureContextOptions): Promise<boolean>;
 }
 
 /** `isServed` is given the first response to `request`. */
 function portAt(port: number, request: Uint8Array, isServed: (response: Buffer) => boolean): OpenPort {
-  const admits = (client: ConnectionOptions) =>
+  const admits = (client: SecureContextOptions) =>
     new Promise<boolean>((resolve) => {
       const socket = connect({ ...client, host: LOOPBACK, port, rejectUnauthorized: false });
       socket.on('error', () => {}).once('close', () => resolve(false));
@@ -72,4 +77,26 @@ export const PORTS = [
   { name: "the port of etcd's API", open: openEtcdApi },
   { name: 'the peer port', open: openPeerPort },
   { name: "the library's client port", open: openLibraryPort },
-];
+] as const;
+
+/** The other direction: whether a member with these files accepts a server that has the given options. */
+export function diallerWith(files: TlsFiles): Pick<OpenPort, 'admits'> {
+  const tls = new TlsCredentials(files, () => {});
+  const { network } = systemClientEnvironment;
+  return {
+    async admits(remote) {
+      const server = createServer(remote, (socket) => socket.on('error', () => {}).end()).listen(0, LOOPBACK);
+      await once(server, 'listening');
+      const address = { host: LOOPBACK, port: (server.address() as AddressInfo).port };
+      let isConnected = false;
+      const onConnected = () => {
+        isConnected = true;
+      };
+      const attempt = { network, tls, timeoutMs: 0, failures: 0, onConnecting: () => {}, onConnected };
+      const socket = dial(address, attempt).on('error', () => {});
+      await new Promise((resolve) => socket.resume().once('close', resolve));
+      server.close();
+      return isConnected;
+    },
+  };
+}

@@ -80,8 +80,17 @@ export class Watchers {
     // getter skips ahead to the current revision.
     this.#through = this.through;
     const wasWatchable = from >= this.firstWatchable || from > this.#through;
-    const shared = { ...this.#options, index: this.#index, reader: this.#reader };
-    return new Watcher({ ...shared, range, from, wasWatchable, onEvents });
+    // A spread here would make V8 create a hidden class for each watcher, which is slow.
+    const { store } = this.#options;
+    return new Watcher({
+      store,
+      index: this.#index,
+      reader: this.#reader,
+      range,
+      from,
+      wasWatchable,
+      onEvents,
+    });
   }
 
   /**
@@ -202,7 +211,7 @@ function isSameRead(one: NextEvents, other: NextEvents): boolean {
   );
 }
 
-interface WatcherOptions extends WatchersOptions {
+interface WatcherOptions extends Pick<WatchersOptions, 'store'> {
   readonly index: WatcherIndex<Watcher>;
   readonly reader: SharedReader;
   readonly range: WatchedRange;

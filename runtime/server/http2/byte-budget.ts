@@ -1,13 +1,25 @@
 const SMALL_SHARE = 1 / 512;
+/** What a budget still allows while the one that it is a part of is spent. */
+const MIN_BYTES = 64 * 1024;
 
-/** An amount of memory for which the calls of one connection wait, in the order of their arrival. */
+/** An amount of memory for which calls wait, in the order of their arrival. */
 export class ByteBudget {
-  readonly #maxBytes: number;
+  readonly #ownMaxBytes: number;
+  readonly #whole: ByteBudget | undefined;
   readonly #waiting = new Map<object, () => void>();
   #usedBytes = 0;
 
-  constructor(maxBytes: number) {
-    this.#maxBytes = maxBytes;
+  /**
+   * @param whole A budget that is charged too. No call waits in its queue, so a client that reads never waits
+   *   for one that does not.
+   */
+  constructor(maxBytes: number, whole?: ByteBudget) {
+    this.#ownMaxBytes = maxBytes;
+    this.#whole = whole;
+  }
+
+  get #maxBytes(): number {
+    return this.#whole?.isSpent ? MIN_BYTES : this.#ownMaxBytes;
   }
 
   get isSpent(): boolean {
@@ -24,6 +36,7 @@ export class ByteBudget {
   /** Negative `bytes` free memory. The budget may be exceeded, so that a result of any size gets its turn. */
   add(bytes: number): void {
     this.#usedBytes += bytes;
+    this.#whole?.add(bytes);
     // Without this margin, every sent frame would wake thousands of watch streams, of which one continues.
     if (this.#waiting.size === 0 || bytes > 0 || this.#usedBytes > 0.9 * this.#maxBytes) return;
     for (const call of this.#waiting.keys()) {

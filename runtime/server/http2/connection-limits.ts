@@ -3,6 +3,7 @@
  */
 
 import { getHeapStatistics } from 'node:v8';
+import { MemoryBudget } from './memory-budget.ts';
 
 export interface ConnectionLimits {
   /** Further requests get REFUSED_STREAM, and are safe to retry. */
@@ -22,38 +23,50 @@ export interface ConnectionLimits {
   readonly eventBytes: number;
   /** All queued response bytes. It ends the calls that cannot wait, so it must exceed the two above. */
   readonly waitingResponseBytes: number;
-  /**
-   * Open calls, their requests, and the results of writes beyond `resultBytes`. A call is cancelled only if
-   * the other calls have used up the limit, so one call may exceed it.
-   */
-  readonly heldBytes: number;
+  /** What the connection shares with all others. */
+  readonly budget: MemoryBudget;
   /** Cancelled calls, including those that the server cancels because of invalid frames. */
   readonly resets: Rate;
   /** Frames that belong to no request: PING, SETTINGS, PRIORITY, unknown frames, and DATA without bytes. */
   readonly otherFrames: Rate;
 }
 
+const MIB = 1024 * 1024;
+/** Only the half for open calls is on the heap, where the store's index may take another third. */
+const BUDGET_BYTES = 2 * Math.floor(getHeapStatistics().heap_size_limit / 3);
+/** A connection's results and events together take at most half of what the budget has for them. */
+const RESPONSE_BYTES = Math.min(128 * MIB, BUDGET_BYTES / 8);
+
 export const DEFAULT_LIMITS: ConnectionLimits = {
   openStreams: 2 ** 31 - 1,
   headerListBytes: 64 * 1024,
   continuations: 8,
-  requestBytes: 16 * 1024 * 1024,
-  resultBytes: 128 * 1024 * 1024,
-  eventBytes: 128 * 1024 * 1024,
-  waitingResponseBytes: 512 * 1024 * 1024,
-  heldBytes: Math.max(256 * 1024 * 1024, Math.floor(getHeapStatistics().heap_size_limit / 4)),
+  requestBytes: 16 * MIB,
+  resultBytes: RESPONSE_BYTES,
+  eventBytes: RESPONSE_BYTES,
+  waitingResponseBytes: 512 * MIB,
+  budget: new MemoryBudget(BUDGET_BYTES),
   resets: { perSecond: 10_000, atOnce: 10_000 },
   otherFrames: { perSecond: 10_000, atOnce: 10_000 },
 };
 
+const SEND_LESS = 'Let it send less at once, or give it more connections';
+const READ_ALL = 'Let it read all its streams';
+const LARGER_HEAP = 'give the server a larger heap (NODE_OPTIONS=--max-old-space-size=MIB)';
+
 /** What happens at each limit, and what the operator can do. */
 export const LIMIT_WARNINGS = {
   openStreams: 'open streams, so further calls wait or are refused. Raise --max-concurrent-streams',
-  heldBytes: 'memory for open streams and requests, so further calls fail. Set --max-concurrent-streams',
-  requestBytes: 'requests in progress, so further calls wait. Let it send less at once',
-  resultBytes: 'memory for responses, so further reads wait. Let it request less at once',
-  eventBytes: 'memory for unread watch events, so further events wait. Let it read all its streams',
-  waitingResponseBytes: 'memory for unread responses, so calls are canceled. Let it read all its streams',
+  requestBytes: `requests in progress, so further calls wait. ${SEND_LESS}`,
+  resultBytes: `memory for responses, so further reads wait. ${SEND_LESS}`,
+  eventBytes: `memory for unread watch events, so further events wait. ${READ_ALL}`,
+  waitingResponseBytes: `memory for unread responses, so calls are canceled. ${READ_ALL}`,
+  budget:
+    'memory for open streams and requests, which all connections share, so further ones are refused. ' +
+    `Let clients close the watches that they do not need, or ${LARGER_HEAP}`,
+  responses:
+    'memory for responses, which all connections share, so large reads wait. ' +
+    `Let clients read in pages, or ${LARGER_HEAP}`,
 };
 export type ReachedLimit = keyof typeof LIMIT_WARNINGS;
 

@@ -8,7 +8,7 @@ import type { ServerStream, StreamReceiver } from './server-stream.ts';
 
 const CONTINUE = encodeHeaders({ ':status': 100 });
 /** The measured memory of a handler's objects for one idle watch stream. */
-const HANDLER_BYTES = 40 * 1024;
+export const HANDLER_BYTES = 40 * 1024;
 
 /**
  * @param received Body chunks that another receiver has already read and returned to the flow-control window.
@@ -24,7 +24,8 @@ export function serveStream(
   for (const chunk of received) request.push(chunk);
   // The client waits for this before it sends a long body.
   if (request.headers.expect === '100-continue') stream.sendHeaders(CONTINUE);
-  if (stream.hold(HANDLER_BYTES)) handle(request, response);
+  stream.charge(HANDLER_BYTES);
+  handle(request, response);
 }
 
 /** Adapts a stream's request to the interface of `IncomingMessage` in `node:http`. */

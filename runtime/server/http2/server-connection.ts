@@ -2,7 +2,7 @@
 
 import type { Duplex } from 'node:stream';
 import { defined } from '../../base/assert.ts';
-import { ByteBudget } from './byte-budget.ts';
+import { CALL_BYTES, ConnectionMemory } from './call-memory.ts';
 import type { CallPacer, PacedConnection } from './call-pacer.ts';
 import { ConnectionError } from './connection-error.ts';
 import { type ConnectionLimits, DEFAULT_LIMITS, RateLimit, type ReachedLimit } from './connection-limits.ts';
@@ -25,13 +25,7 @@ import { RepeatedBlock } from './hpack/repeated-block.ts';
 import { Output } from './output.ts';
 import { ReceiveWindow } from './receive-window.ts';
 import { areValidTrailers, HeadReader, type RequestHead } from './request-head.ts';
-import {
-  CALL_BYTES,
-  ResponseSender,
-  ServerStream,
-  STREAM_WINDOW_BYTES,
-  type StreamOwner,
-} from './server-stream.ts';
+import { ResponseSender, ServerStream, STREAM_WINDOW_BYTES, type StreamOwner } from './server-stream.ts';
 import { StreamTable } from './stream-table.ts';
 
 /** How long the client gets to read the GOAWAY and close the connection. */
@@ -54,6 +48,8 @@ interface ServerConnectionOptions {
   readonly pacer: Pick<CallPacer, 'offer'>;
   /** Called when the header of a request is complete. It sets the receiver of the stream. */
   readonly onRequest: (stream: ServerStream) => void;
+  /** Whether a call of this path may stay open indefinitely. Default: none does. */
+  readonly isStream?: (path: string) => boolean;
   readonly limits?: Partial<ConnectionLimits>;
   readonly onLimit?: (limit: ReachedLimit) => void;
 }
@@ -61,11 +57,8 @@ interface ServerConnectionOptions {
 export class ServerConnection implements PacedConnection, StreamOwner {
   readonly socket: Duplex;
   readonly sender: ResponseSender;
-  readonly requests: ByteBudget;
-  readonly results: ByteBudget;
-  readonly events: ByteBudget;
-  readonly onLimit: (limit: ReachedLimit) => void;
-  freeBytes: number;
+  readonly memory: ConnectionMemory;
+  readonly isStream: (path: string) => boolean;
   readonly #pacer: Pick<CallPacer, 'offer'>;
   readonly #reader = new FrameReader();
   readonly #output: Output;
@@ -103,18 +96,16 @@ export class ServerConnection implements PacedConnection, StreamOwner {
   #isClosed = false;
   #onClosed: (() => void) | undefined;
 
-  constructor(socket: Duplex, { pacer, onRequest, limits, onLimit = () => {} }: ServerConnectionOptions) {
+  constructor(socket: Duplex, options: ServerConnectionOptions) {
+    const { pacer, onRequest, isStream = () => false, limits, onLimit = () => {} } = options;
     this.socket = socket;
     this.#pacer = pacer;
     this.#output = new Output(socket, () => this.#continueSending());
     this.#onRequest = onRequest;
     this.#limits = { ...DEFAULT_LIMITS, ...limits };
     this.sender = new ResponseSender(this.#output, this.#limits.waitingResponseBytes);
-    this.requests = new ByteBudget(this.#limits.requestBytes);
-    this.results = new ByteBudget(this.#limits.resultBytes);
-    this.events = new ByteBudget(this.#limits.eventBytes);
-    this.onLimit = onLimit;
-    this.freeBytes = this.#limits.heldBytes;
+    this.memory = new ConnectionMemory(this.#limits, onLimit);
+    this.isStream = isStream;
     this.#decoder = new HeaderDecoder(this.#limits.headerListBytes);
     this.#repeatedHead = new RepeatedBlock(this.#decoder);
     this.#resets = new RateLimit(this.#limits.resets);
@@ -167,6 +158,8 @@ export class ServerConnection implements PacedConnection, StreamOwner {
    * checks, and closes the connection if it has no others, or if it is stalled within a frame or header.
    */
   endStalled(maxChecks: number): void {
+    // Other connections may have freed the memory for which events wait.
+    this.memory.events.add(0);
     this.#silentChecks += 1;
     if (this.#silentChecks > maxChecks && (this.#reader.hasBytes || this.#block !== undefined))
       return this.destroy();
@@ -428,17 +421,17 @@ export class ServerConnection implements PacedConnection, StreamOwner {
     const head = this.#decodeHead(block);
     this.#streams.begin(streamId);
     this.#otherFrames.refill(FRAMES_PER_REQUEST);
-    if (this.freeBytes <= 0) this.onLimit('heldBytes');
-    if (this.#isClosing || this.freeBytes <= 0 || this.#streams.openCount >= this.#limits.openStreams)
+    if (this.#isClosing || this.#streams.openCount >= this.#limits.openStreams)
       return this.#reject(streamId, ErrorCode.refusedStream);
     if (typeof head === 'number') return this.#reject(streamId, head);
     const stream = new ServerStream(streamId, head, this, this.#initialSendWindow);
+    if (!stream.hasRoom) return this.#reject(streamId, ErrorCode.refusedStream);
     const error = endsStream ? stream.completeRequest() : undefined;
     if (error !== undefined) return this.#reject(streamId, error);
     this.#streams.add(stream);
-    stream.hold(CALL_BYTES + this.#decoder.listBytes);
+    stream.charge(CALL_BYTES + this.#decoder.listBytes);
     // Most clients never exceed this limit: they queue further calls without telling anyone.
-    if (this.#streams.openCount === this.#limits.openStreams) this.onLimit('openStreams');
+    if (this.#streams.openCount === this.#limits.openStreams) this.memory.onLimit('openStreams');
     this.#onRequest(stream);
     if (endsStream) stream.announceEnd();
   }

@@ -2,8 +2,7 @@
 
 import type { Duplex } from 'node:stream';
 import { defined } from '../../base/assert.ts';
-import type { ByteBudget } from './byte-budget.ts';
-import type { ReachedLimit } from './connection-limits.ts';
+import { CallMemory, type ConnectionMemory } from './call-memory.ts';
 import {
   DEFAULT_FRAME_BYTES,
   DEFAULT_WINDOW_BYTES,
@@ -23,8 +22,6 @@ import type { RequestHead } from './request-head.ts';
 
 /** The flow-control window for one request body. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
-/** Every call is charged this much. It covers a small response, which therefore never waits for memory. */
-export const CALL_BYTES = 8 * 1024;
 /** So about a thousand small requests run at once, which leaves room in the node's queue for others. */
 const MIN_REQUEST_BYTES = 16 * 1024;
 
@@ -45,12 +42,8 @@ export interface StreamReceiver {
 export interface StreamOwner {
   readonly socket: Duplex;
   readonly sender: ResponseSender;
-  /** How many more bytes the open calls of the connection may hold; negative if they hold too many. */
-  freeBytes: number;
-  readonly requests: ByteBudget;
-  readonly results: ByteBudget;
-  readonly events: ByteBudget;
-  onLimit(limit: ReachedLimit): void;
+  readonly memory: ConnectionMemory;
+  isStream(path: string): boolean;
   /** Returns `bytes` to the connection's receive window, and `streamBytes` to the stream's. */
   openWindows(streamId: number, bytes: number, streamBytes: number): void;
   /** Forgets the stream. If `code` is defined, the stream is reset with it. */
@@ -62,7 +55,7 @@ interface Chunk {
   readonly onSent: (() => void) | undefined;
 }
 
-export class ServerStream {
+export class ServerStream extends CallMemory {
   readonly id: number;
   readonly head: RequestHead;
   /** Must be set by the connection's `onRequest` callback. */
@@ -74,14 +67,11 @@ export class ServerStream {
   readonly #owner: StreamOwner;
   readonly #receiveWindow = new ReceiveWindow(STREAM_WINDOW_BYTES);
   #unreleasedBytes = 0;
-  #heldBytes = 0;
   #receivedBytes = 0;
   /** What the call has taken of the connection's `requests`. */
   #requestBytes = 0;
   /** Stays true if the stream is closed before its turn, so that the request never counts as complete. */
   #isQueued = false;
-  #resultBytes = 0;
-  #awaited: ByteBudget | undefined;
   /** Body bytes still expected according to `content-length`; NaN without that header. */
   #missingBytes: number;
   #hasRequest = false;
@@ -89,10 +79,10 @@ export class ServerStream {
   readonly #chunks: Chunk[] = [];
   /** Undefined until the response ends; null if it has no trailers. */
   #trailers: Buffer | null | undefined;
-  #isClosed = false;
   #stalledChecks = 0;
 
   constructor(id: number, head: RequestHead, owner: StreamOwner, sendWindow: number) {
+    super(owner.memory, owner.isStream(head.path));
     this.id = id;
     this.head = head;
     this.#owner = owner;
@@ -105,10 +95,6 @@ export class ServerStream {
     return this.#owner.socket;
   }
 
-  get closed(): boolean {
-    return this.#isClosed;
-  }
-
   /** True if the client has sent the whole request, and it does not wait for its turn. */
   get hasRequest(): boolean {
     return this.#hasRequest && !this.#isQueued;
@@ -116,17 +102,19 @@ export class ServerStream {
 
   /** Sends an encoded header block. It may be that of an informational (1xx) response. */
   sendHeaders(block: Buffer): void {
-    if (!this.#isClosed) this.#owner.sender.sendHeaders(this.id, block, false);
+    if (!this.closed) this.#owner.sender.sendHeaders(this.id, block, false);
   }
 
   /** Calls `onSent` when flow control has let all bytes through, unless the stream closes first. */
   write(bytes: Buffer, onSent?: () => void): void {
-    if (this.#isClosed) return;
+    if (this.closed) return;
     if (bytes.length === 0) return onSent?.();
     this.#chunks.push({ bytes, onSent });
-    if (this.mayPause) this.#owner.events.add(bytes.length);
-    if (!this.#owner.sender.countWaiting(bytes.length)) return this.#cancelAt('waitingResponseBytes');
-    if (this.#chunks.length === 1) this.#owner.sender.sendData(this);
+    if (this.mayPause) this.#owner.memory.events.add(bytes.length);
+    if (!this.#owner.sender.countWaiting(bytes.length)) {
+      this.#owner.memory.onLimit('waitingResponseBytes');
+      this.cancel();
+    } else if (this.#chunks.length === 1) this.#owner.sender.sendData(this);
   }
 
   /** Ends the response when all data is sent, with an encoded block of trailers if there are any. */
@@ -140,7 +128,7 @@ export class ServerStream {
    * Sends a whole response, including its header. Returns false and sends nothing if it would have to wait.
    */
   respond(response: ShortResponse): boolean {
-    if (this.#isClosed || this.#trailers !== undefined || this.hasData) return false;
+    if (this.closed || this.#trailers !== undefined || this.hasData) return false;
     if (response.message.mostBytes > this.#sendWindow) return false;
     if (!this.#owner.sender.sendShort(this.id, response)) return false;
     this.#trailers = response.trailers;
@@ -153,65 +141,13 @@ export class ServerStream {
     this.#close(code);
   }
 
-  /**
-   * Charges memory to the call until it ends. Returns false and cancels the call if the connection's other
-   * calls have used up the limit.
-   */
-  hold(bytes: number): boolean {
-    if (this.#isClosed) return false;
-    if (this.#owner.freeBytes + this.#heldBytes <= 0) {
-      this.#cancelAt('heldBytes');
-      return false;
-    }
-    this.#heldBytes += bytes;
-    this.#owner.freeBytes -= bytes;
-    return true;
-  }
-
-  /** Charges a result to the call until it ends. Returns false if the connection has no room for it now. */
-  holdResult(bytes: number): boolean {
-    if ((bytes <= CALL_BYTES && this.#resultBytes === 0) || this.#isClosed) return true;
-    // A result may have grown while its call waited. Under steady writes it would otherwise never be sent.
-    if (!this.#owner.results.admits(bytes) && bytes > 2 * this.#resultBytes) return false;
-    this.#reserve(bytes);
-    return true;
-  }
-
-  /** Resolves when `bytes` are reserved for a result, or the stream is closed. */
-  untilRoom(bytes: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#reserve(0);
-      if (this.holdResult(bytes)) resolve();
-      else this.#wait(this.#owner.results, 'resultBytes', () => resolve(this.#reserve(bytes)));
-    });
-  }
-
-  /** Returns true if the connection has too many unread events. It then calls `resume` when there is room. */
-  defersEvents(resume: () => void): boolean {
-    if (!this.#owner.events.isSpent || this.#isClosed) return false;
-    this.#wait(this.#owner.events, 'eventBytes', resume);
-    return true;
-  }
-
-  #reserve(bytes: number): void {
-    this.#owner.results.add(bytes - this.#resultBytes);
-    this.#resultBytes = bytes;
-  }
-
-  #wait(budget: ByteBudget, limit: ReachedLimit, onWoken: () => void): void {
-    this.#owner.onLimit(limit);
-    this.#awaited = budget;
-    budget.wait(this, onWoken);
-  }
-
-  #cancelAt(limit: ReachedLimit): void {
-    this.#owner.onLimit(limit);
+  protected cancel(): void {
     this.close(ErrorCode.enhanceYourCalm);
   }
 
   /** Returns a consumed body chunk to the flow-control windows. */
   release(bytes: number): void {
-    if (this.#isClosed) return;
+    if (this.closed) return;
     this.#unreleasedBytes -= bytes;
     this.#owner.openWindows(this.id, bytes, this.#hasRequest ? 0 : this.#receiveWindow.release(bytes));
   }
@@ -251,15 +187,15 @@ export class ServerStream {
    * Notifies the receiver that the request is complete. With `takesTurns`, that waits until there is room.
    */
   announceEnd(): void {
-    const { requests } = this.#owner;
-    if (!this.takesTurns || !requests.isSpent || this.#isClosed) {
+    const { requests } = this.#owner.memory;
+    if (!this.takesTurns || !requests.isSpent || this.closed) {
       this.#chargeRequest();
       return this.#deliverEnd();
     }
     this.#isQueued = true;
     // The request is taken out of the connection's window again, so that the client keeps further ones.
     this.release(-this.#receivedBytes);
-    this.#wait(requests, 'requestBytes', () => {
+    this.wait(requests, 'requestBytes', () => {
       this.#chargeRequest();
       // A call that ends at once would otherwise wake the next one, until the stack overflows.
       queueMicrotask(() => this.#deliverEnd());
@@ -267,13 +203,13 @@ export class ServerStream {
   }
 
   #chargeRequest(): void {
-    if (!this.takesTurns || this.#isClosed) return;
+    if (!this.takesTurns || this.closed) return;
     this.#requestBytes = Math.max(this.#receivedBytes, MIN_REQUEST_BYTES);
-    this.#owner.requests.add(this.#requestBytes);
+    this.#owner.memory.requests.add(this.#requestBytes);
   }
 
   #deliverEnd(): void {
-    if (this.#isClosed) return;
+    if (this.closed) return;
     this.#isQueued = false;
     this.receiver?.onEnd();
   }
@@ -320,7 +256,7 @@ export class ServerStream {
     this.#stalledChecks = 0;
     this.#sendWindow -= bytes.length;
     this.#owner.sender.countWaiting(-bytes.length);
-    if (this.mayPause) this.#owner.events.add(-bytes.length);
+    if (this.mayPause) this.#owner.memory.events.add(-bytes.length);
     return bytes;
   }
 
@@ -332,7 +268,7 @@ export class ServerStream {
   }
 
   #endIfSent(): void {
-    if (this.#trailers === undefined || this.hasData || this.#isClosed) return;
+    if (this.#trailers === undefined || this.hasData || this.closed) return;
     if (this.#trailers === null) this.#owner.sender.sendEnd(this.id);
     else this.#owner.sender.sendHeaders(this.id, this.#trailers, true);
     // The rest of the request is not needed any more (§8.1).
@@ -340,13 +276,10 @@ export class ServerStream {
   }
 
   #close(code: number | undefined): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+    if (this.closed) return;
+    this.free();
     if (this.hasData) this.#dropData();
-    this.#owner.freeBytes += this.#heldBytes;
-    this.#awaited?.wake(this);
-    this.#owner.requests.add(-this.#requestBytes);
-    if (this.#resultBytes > 0) this.#reserve(0);
+    this.#owner.memory.requests.add(-this.#requestBytes);
     this.#owner.sender.remove(this);
     this.#owner.openWindows(this.id, this.#unreleasedBytes, 0);
     this.#owner.onClosed(this, code);
@@ -357,7 +290,7 @@ export class ServerStream {
     let waitingBytes = 0;
     for (const { bytes } of this.#chunks.splice(0)) waitingBytes += bytes.length;
     this.#owner.sender.countWaiting(-waitingBytes);
-    if (this.mayPause) this.#owner.events.add(-waitingBytes);
+    if (this.mayPause) this.#owner.memory.events.add(-waitingBytes);
   }
 }
 

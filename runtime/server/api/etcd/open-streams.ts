@@ -37,7 +37,7 @@ export class OpenStreams {
     this.#electionTimeoutMs = electionTimeoutMs;
   }
 
-  add(stream: OpenStream, { client, requiresLeader }: Call): void {
+  add(stream: OpenStream, { client, requiresLeader }: Omit<Call, 'signal'>): void {
     this.#streams.set(stream, client);
     if (requiresLeader === true) this.#checksWithoutLeader.set(stream, 0);
     this.#timer ??= setInterval(() => this.#check(), this.#electionTimeoutMs).unref();

@@ -1,17 +1,39 @@
 /** The request and response of a call, with HTTP/1.1 or HTTP/2. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { CallMemory, type ConnectionMemory } from '../../http2/call-memory.ts';
 import type { Http2Request, Http2Response } from '../../http2/serve-stream.ts';
 
 export type CallRequest = IncomingMessage | Http2Request;
 export type CallResponse = ServerResponse | Http2Response;
 
-/**
- * Charges memory to the call until it ends. Returns false and cancels the call if its connection is over the
- * limit. HTTP/1.1 needs no accounting, because it has one call at a time.
- */
-export function hold(call: CallRequest, bytes: number): boolean {
-  return !('stream' in call) || call.stream.hold(bytes);
+const http1Calls = new WeakMap<CallRequest | CallResponse, CallMemory>();
+
+/** The memory of an HTTP/1.1 call, from now until its response closes. */
+export class Http1Memory extends CallMemory {
+  readonly #response: ServerResponse;
+
+  constructor(
+    request: IncomingMessage,
+    response: ServerResponse,
+    connection: ConnectionMemory,
+    isStream: boolean,
+  ) {
+    super(connection, isStream);
+    this.#response = response;
+    http1Calls.set(request, this).set(response, this);
+    response.once('close', () => this.free());
+  }
+
+  protected cancel(): void {
+    this.#response.destroy();
+  }
 }
+
+export const memoryOf = (call: CallRequest | CallResponse) =>
+  'stream' in call ? call.stream : http1Calls.get(call);
+
+/** Charges memory to the call until it ends. Returns false and cancels the call if there is no room. */
+export const hold = (call: CallRequest, bytes: number): boolean => memoryOf(call)?.hold(bytes) ?? true;
 
 /**
  * Exempts a request that is a stream of messages from the time limit for stalled requests. HTTP/1.1 does so
@@ -20,5 +42,3 @@ export function hold(call: CallRequest, bytes: number): boolean {
 export function allowPauses(request: CallRequest): void {
   if ('stream' in request) request.stream.mayPause = true;
 }
-
-export const streamOf = (response: CallResponse) => ('stream' in response ? response.stream : undefined);

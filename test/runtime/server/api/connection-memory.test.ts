@@ -163,13 +163,3 @@ it('a watch stream without watches and requests ends, and makes room for the nex
   expect(trailers.map(([fields]) => fields['grpc-status'])).toEqual(['0', '0', '0']);
   expect(warnings).toEqual([expect.stringContaining('Raise --max-concurrent-streams')]);
 });
-
-it('a stream is refused when the open ones have used up the memory, and that is logged', async () => {
-  const { watch, warnings } = await connected({ heldBytes: 10 * 48 * 1024 });
-  await Promise.all(times(10, () => once(watch().end(CREATE_WATCH), 'data')));
-
-  const [error] = await once(watch().end(CREATE_WATCH), 'error');
-
-  expect(error.message).toContain('REFUSED_STREAM');
-  expect(warnings).toEqual([expect.stringContaining('memory for open streams')]);
-});

@@ -2,7 +2,6 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { DEFAULT_KEEP_ALIVE, keepAlive } from '../../../../runtime/server/api/http/connections/keep-alive.ts';
 import { CallPacer } from '../../../../runtime/server/http2/call-pacer.ts';
-import { DEFAULT_LIMITS } from '../../../../runtime/server/http2/connection-limits.ts';
 import {
   ErrorCode,
   Flag,
@@ -12,6 +11,7 @@ import {
   PREFACE,
 } from '../../../../runtime/server/http2/frames.ts';
 import { encodeHeaders } from '../../../../runtime/server/http2/hpack/header-encoder.ts';
+import { MemoryBudget } from '../../../../runtime/server/http2/memory-budget.ts';
 import { ServerConnection } from '../../../../runtime/server/http2/server-connection.ts';
 import type { ServerStream } from '../../../../runtime/server/http2/server-stream.ts';
 import { MemorySocket } from '../../../../tools/verification/fuzz/memory-socket.ts';
@@ -20,6 +20,10 @@ import { data, headers, ping, type ReceivedFrame, request, requestFields, settin
 const MIB = 1024 * 1024;
 const FRAME_BYTES = 16 * 1024;
 
+/** What the budget has for open calls with a heap of 3 GiB. */
+const FOR_CALLS = 1024 * MIB;
+
+let budget: MemoryBudget;
 let socket: MemorySocket;
 let connection: ServerConnection;
 /** The calls that the server has begun. It neither consumes their requests nor responds. */
@@ -29,7 +33,8 @@ beforeEach(async () => {
   socket = new MemorySocket();
   streams = [];
   const onRequest = (stream: ServerStream) => void streams.push(stream);
-  connection = new ServerConnection(socket, { pacer: new CallPacer(), onRequest });
+  budget = new MemoryBudget(2 * FOR_CALLS);
+  connection = new ServerConnection(socket, { pacer: new CallPacer(), onRequest, limits: { budget } });
   await socket.receive(PREFACE, settings);
   socket.writes.length = 0;
   return () => {
@@ -171,7 +176,7 @@ it('5,000 streams may be open', async () => {
 it('a stream is charged 8 KiB and its header', async () => {
   await socket.receive(headers(1, { ...requestFields, cookie: 'a'.repeat(10 * 1024) }));
 
-  expect(Math.floor((DEFAULT_LIMITS.heldBytes - connection.freeBytes) / 1024)).toBe(18);
+  expect(Math.floor((FOR_CALLS - budget.freeBytes) / 1024)).toBe(18);
 });
 
 it('results may take 128 MiB, and further ones wait in order, unless they are small', async () => {
@@ -228,11 +233,15 @@ it.each([
   expect([atLimit, await errorsAfter(data(nextId, 'x'))]).toEqual([[], [ErrorCode.flowControlError]]);
 });
 
-it('a call is cancelled if the others hold all the memory of the connection', async () => {
+it('a call is cancelled once its connection holds three times what it leaves to other heavy ones', async () => {
   await socket.receive(...idsOf(3).map(request));
-  const ofOneCall = (DEFAULT_LIMITS.heldBytes - connection.freeBytes) / 3;
+  const share = (3 / 4) * (15 / 16) * FOR_CALLS;
 
-  const held = [stream(0).hold(connection.freeBytes + ofOneCall - 1), stream(1).hold(1), stream(2).hold(1)];
+  const held = [
+    stream(0).hold(share - (FOR_CALLS - budget.freeBytes) - 1),
+    stream(1).hold(1),
+    stream(2).hold(1),
+  ];
 
   expect([held, await errorsAfter()]).toEqual([[true, true, false], [ErrorCode.enhanceYourCalm]]);
 });

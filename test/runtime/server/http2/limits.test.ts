@@ -12,6 +12,7 @@ import {
   PREFACE,
 } from '../../../../runtime/server/http2/frames.ts';
 import { encodeHeaders } from '../../../../runtime/server/http2/hpack/header-encoder.ts';
+import { MemoryBudget } from '../../../../runtime/server/http2/memory-budget.ts';
 import { serveStream } from '../../../../runtime/server/http2/serve-stream.ts';
 import { ServerConnection } from '../../../../runtime/server/http2/server-connection.ts';
 import type { ServerStream } from '../../../../runtime/server/http2/server-stream.ts';
@@ -48,7 +49,7 @@ it('a call is refused while the other calls of its connection hold too many byte
     (received, response) => {
       if (hold(received as CallRequest, 100_000)) echo(received, response);
     },
-    { heldBytes: 100_000 },
+    { budget: new MemoryBudget(2 * 100_000) },
   );
 
   client.send(headers(1, requestFields), request(3));

@@ -30,6 +30,7 @@ const RETRY_MS = 50;
  * same token, and would otherwise spin.
  */
 const RESUME_MS = 500;
+const READ_PATIENTLY = { ...READ_LOCALLY, freshness: 'patient' } as const;
 
 export interface WatchServiceOptions {
   readonly maxRequestBytes: number;
@@ -37,12 +38,18 @@ export interface WatchServiceOptions {
   readonly watchProgressMs?: number | undefined;
 }
 
+/** Without a signal, which is costly to create, the transport must end the stream itself. */
+type WatchCall = Omit<Call, 'signal'> & Partial<Pick<Call, 'signal'>>;
+
+type Write = (chunk: Buffer) => Promise<unknown>;
+
 export class WatchService {
   readonly #backend: BackendClient;
   readonly #watchers: Watchers;
   readonly #options: WatchServiceOptions;
   readonly #turns = new WorkTurns();
-  readonly #streams = new Set<WatchStream>();
+  /** Each with its timer for progress notifications, once a watch has asked for them. */
+  readonly #streams = new Map<WatchStream, NodeJS.Timeout | undefined>();
   readonly #openStreams: OpenStreams;
   #caughtUp: Promise<void> | undefined;
   readonly #ending = new AbortController();
@@ -70,22 +77,46 @@ export class WatchService {
   watchEncoded(
     requests: AsyncIterable<WatchRequest>,
     call: Call,
-    write: (chunk: Buffer) => Promise<unknown>,
+    write: Write,
   ): AsyncGenerator<ResultWithHeader> {
     let hasBegun = false;
     return this.#serve(requests, call, async (stream) => {
-      while (hasBegun) {
-        let count = 0;
-        for (const chunk of watchResponseChunks(await stream.nextBatch(), this.#backend.headerWriter())) {
-          // One revision can have any number of events.
-          if (count > 0 && count % CHUNKS_PER_TURN === 0) await turn();
-          count += 1;
-          await write(chunk);
-        }
-      }
+      if (hasBegun) await this.#sendAll(stream, write);
       hasBegun = true;
       return this.#withHeader(await stream.next());
     });
+  }
+
+  /**
+   * Like {@link watchEncoded}, but passes all responses to `write`, and the final error, if any, to `onEnd`.
+   * Returns a function to call when the client has gone.
+   */
+  watchDirectly(
+    requests: AsyncIterable<WatchRequest>,
+    call: WatchCall,
+    write: Write,
+    onEnd: (error: ConnectError | undefined) => void,
+  ): () => void {
+    const stream = this.#open(call);
+    void this.#receive(requests, stream, call);
+    this.#sendAll(stream, write).catch((thrown: unknown) => {
+      this.#close(stream);
+      onEnd(finalError(thrown, call));
+    });
+    return () => this.#close(stream);
+  }
+
+  /** Rejects when the stream ends. */
+  async #sendAll(stream: WatchStream, write: Write): Promise<never> {
+    for (;;) {
+      let count = 0;
+      for (const chunk of watchResponseChunks(await stream.nextBatch(), this.#backend.headerWriter())) {
+        // One revision can have any number of events.
+        if (count > 0 && count % CHUNKS_PER_TURN === 0) await turn();
+        count += 1;
+        await write(chunk);
+      }
+    }
   }
 
   async *#serve(
@@ -94,19 +125,12 @@ export class WatchService {
     next: (stream: WatchStream) => Promise<ResultWithHeader>,
   ): AsyncGenerator<ResultWithHeader> {
     const stream = this.#open(call);
-    const progress = this.#reportProgress(stream);
     void this.#receive(requests, stream, call);
     try {
       yield* this.#results(stream, call.signal, next);
     } catch (thrown) {
-      if (thrown === FINISHED) return;
-      // The Go client abandons its watches on Unauthenticated. On Unavailable, it reauthenticates and
-      // resumes.
-      throw needsNewToken(thrown, call)
-        ? new ConnectError(connectErrorOf(thrown).rawMessage, Code.Unavailable)
-        : thrown;
-    } finally {
-      clearInterval(progress);
+      const error = finalError(thrown, call);
+      if (error !== undefined) throw error;
     }
   }
 
@@ -145,11 +169,11 @@ export class WatchService {
   /** Ends all streams, so that their clients fail over to another server. */
   close(): void {
     this.#ending.abort(etcdError('stopped'));
-    for (const stream of this.#streams) stream.fail(etcdError('stopped'));
+    for (const stream of this.#streams.keys()) stream.fail(etcdError('stopped'));
   }
 
   /** Unknown requests are ignored, as in etcd. */
-  async #receive(requests: AsyncIterable<WatchRequest>, stream: WatchStream, call: Call): Promise<void> {
+  async #receive(requests: AsyncIterable<WatchRequest>, stream: WatchStream, call: WatchCall): Promise<void> {
     try {
       await this.untilCaughtUp();
       for await (const { requestUnion: request } of requests) {
@@ -164,7 +188,7 @@ export class WatchService {
     }
   }
 
-  async #create(request: WatchCreateRequest, stream: WatchStream, call: Call): Promise<void> {
+  async #create(request: WatchCreateRequest, stream: WatchStream, call: WatchCall): Promise<void> {
     const options = watchOptionsOf(request);
     if (options === undefined) return stream.rejectCreate('raftchart: the watch has an unknown filter');
     if (options.startRevision < 0) return stream.rejectCreate(etcdError('compacted').rawMessage);
@@ -173,9 +197,9 @@ export class WatchService {
     // before it sends that response.
     const isAhead = options.startRevision > this.#watchers.through + 1;
     try {
-      const freshness = isAhead ? 'patient' : 'local';
-      await this.#backend.gate.admit(call, { ...READ_LOCALLY, freshness }, options.range);
+      await this.#backend.gate.admit(call, isAhead ? READ_PATIENTLY : READ_LOCALLY, options.range);
       stream.watch(options);
+      if (options.wantsProgress) this.#reportProgress(stream);
     } catch (thrown) {
       if (isTemporary(thrown) || connectErrorOf(thrown).code === Code.DataLoss) throw thrown;
       if (options.startRevision > 0 && needsNewToken(thrown, call)) {
@@ -215,7 +239,7 @@ export class WatchService {
     }
   }
 
-  #open(call: Call): WatchStream {
+  #open(call: WatchCall): WatchStream {
     const { client } = call;
     const { gate } = this.#backend;
     const stream = new WatchStream({
@@ -225,23 +249,25 @@ export class WatchService {
       fragmentBytes: this.#options.maxRequestBytes,
       access: { basis: () => gate.basis, authorize: (range) => gate.authorize(client, READ_LOCALLY, range) },
     });
-    this.#streams.add(stream);
+    this.#streams.set(stream, undefined);
     this.#openStreams.add(stream, call);
     if (this.#ending.signal.aborted) stream.fail(etcdError('stopped'));
     return stream;
   }
 
   #close(stream: WatchStream): void {
-    stream.fail(etcdError('stopped'));
+    stream.fail(FINISHED);
+    clearInterval(this.#streams.get(stream));
     this.#streams.delete(stream);
     this.#openStreams.delete(stream);
   }
 
-  #reportProgress(stream: WatchStream): NodeJS.Timeout {
+  #reportProgress(stream: WatchStream): void {
+    if (!this.#streams.has(stream) || this.#streams.get(stream) !== undefined) return;
     const { watchProgressMs = DEFAULT_WATCH_PROGRESS_MS } = this.#options;
     const jitter = 1 + Math.random() * PROGRESS_JITTER;
     const intervalMs = Math.min(MAX_TIMER_MS, watchProgressMs * jitter);
-    return setInterval(() => stream.reportProgress(), intervalMs).unref();
+    this.#streams.set(stream, setInterval(() => stream.reportProgress(), intervalMs).unref());
   }
 
   #withHeader(answer: WatchResult): ResultWithHeader {
@@ -249,5 +275,13 @@ export class WatchService {
   }
 }
 
-const needsNewToken = (thrown: unknown, { client }: Call): boolean =>
+/** What the client is told about a stream that has ended with `thrown`. */
+function finalError(thrown: unknown, call: WatchCall): ConnectError | undefined {
+  if (thrown === FINISHED) return undefined;
+  const error = connectErrorOf(thrown);
+  // The Go client abandons its watches on Unauthenticated. On Unavailable, it reauthenticates and resumes.
+  return needsNewToken(error, call) ? new ConnectError(error.rawMessage, Code.Unavailable) : error;
+}
+
+const needsNewToken = (thrown: unknown, { client }: WatchCall): boolean =>
   connectErrorOf(thrown).code === Code.Unauthenticated && client.mayRenewToken === true;

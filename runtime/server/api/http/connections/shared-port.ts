@@ -18,18 +18,23 @@ import type { TlsFailure } from '../../../../node/tls/tls-failure.ts';
 import { canonicalHost } from '../../../../node/transport/endpoint.ts';
 import type { SocketTraffic } from '../../../../node/transport/socket-traffic.ts';
 import { settledWithin } from '../../../../raft/clock/clock.ts';
+import { CALL_BYTES, ConnectionMemory } from '../../../http2/call-memory.ts';
 import { CallPacer } from '../../../http2/call-pacer.ts';
 import { DEFAULT_LIMITS, LIMIT_WARNINGS, type ReachedLimit } from '../../../http2/connection-limits.ts';
-import { serveStream } from '../../../http2/serve-stream.ts';
+import { HANDLER_BYTES, serveStream } from '../../../http2/serve-stream.ts';
 import { ServerConnection } from '../../../http2/server-connection.ts';
 import type { ServerStream } from '../../../http2/server-stream.ts';
-import type { CallRequest, CallResponse } from '../call.ts';
+import { type CallRequest, type CallResponse, Http1Memory } from '../call.ts';
 import type { DirectCalls, PassOn } from '../rpc/direct-calls.ts';
 import { ClientLimit, IdleConnections } from './client-limit.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAlive } from './keep-alive.ts';
 
 /** The KV service, in every protocol. */
 const KV_PATH = /^\/(?:etcdserverpb\.KV|v3\w*\/kv)\//;
+
+/** The calls that may stay open indefinitely, in every protocol. */
+const STREAM_PATH = /(?:watch|keepalive|observe|\/lock|campaign|trace)(?:$|\?)/i;
+const isStream = (path: string) => STREAM_PATH.test(path);
 
 /** How long a client may pause in the middle of a request or a response. */
 const SILENCE_MS = 60_000;
@@ -74,6 +79,8 @@ const badRequest = (text: string) =>
 const TLS_NEEDED = badRequest('This port requires TLS. Use https:// instead of http://.');
 const NO_TLS = badRequest('This port does not use TLS. Use http:// instead of https://.');
 
+const NO_MEMORY = 'The server has no memory for further calls. Close unused watches, or try again later.\n';
+
 export class SharedPort {
   readonly #tcp: Server;
   readonly #tls: TlsAcceptor | null;
@@ -96,7 +103,9 @@ export class SharedPort {
   constructor(options: SharedPortOptions) {
     const { handle, direct, maxConnections, onFailure, onRefused } = options;
     const { onClientAtLimit = () => {} } = options;
-    const track: CallHandler = (request, response) => {
+    const track: Handler = (request, response) => {
+      if (!this.#admits(request, response))
+        return void response.writeHead(503, { connection: 'close' }).end(NO_MEMORY);
       this.#openCalls.add(response);
       response.once('close', () => this.#finish(response));
       if (this.#isClosing) response.setHeader('connection', 'close');
@@ -194,6 +203,16 @@ export class SharedPort {
     });
   }
 
+  /** Charges an HTTP/1.1 call to the budget, if that has room. */
+  #admits(request: IncomingMessage, response: ServerResponse): boolean {
+    const { socket, url = '' } = request;
+    const connection = new ConnectionMemory(DEFAULT_LIMITS, (limit) => this.#warnOf(limit, socket));
+    const memory = new Http1Memory(request, response, connection, isStream(url));
+    if (!memory.hasRoom) return false;
+    memory.charge(CALL_BYTES + HANDLER_BYTES);
+    return true;
+  }
+
   #serveHttp2(socket: Socket): void {
     this.#idle.remove(socket);
     this.#options.traffic?.add(socket);
@@ -202,6 +221,7 @@ export class SharedPort {
     const connection = new ServerConnection(socket, {
       pacer: this.#pacer,
       onRequest: this.#onRequest,
+      isStream,
       limits: { openStreams: Math.min(this.#options.maxConcurrentStreams || openStreams, openStreams) },
       onLimit: (limit) => this.#warnOf(limit, socket),
     });
@@ -217,8 +237,7 @@ export class SharedPort {
     if (performance.now() - (this.#warnedAtMs.get(limit) ?? -WARN_AGAIN_MS) < WARN_AGAIN_MS) return;
     this.#warnedAtMs.set(limit, performance.now());
     this.#options.onRefused(
-      `A connection from ${canonicalHost(remoteAddress)} has reached its limit of ${LIMIT_WARNINGS[limit]}, ` +
-        'or give the client more connections.',
+      `A connection from ${canonicalHost(remoteAddress)} has reached its limit of ${LIMIT_WARNINGS[limit]}.`,
     );
   }
 

@@ -8,7 +8,7 @@ import { connectErrorOf, etcdError } from '../../etcd/etcd-errors.ts';
 import type { KvResponse } from '../../etcd/kv-responses/kv-response.ts';
 import type { Services } from '../../etcd/services/services.ts';
 import type { CallCounters } from '../../pages/metrics/call-counters.ts';
-import { allowPauses, type CallRequest, type CallResponse, streamOf } from '../call.ts';
+import { allowPauses, type CallRequest, type CallResponse, memoryOf } from '../call.ts';
 import { certificateOf } from '../certificate-user.ts';
 import { readBody } from '../request-body.ts';
 import { abortedOnLoss, MS_PER_UNIT } from '../rpc/connect-adapter.ts';
@@ -60,7 +60,7 @@ export class JsonGateway {
         headers: { authorization, token },
         ...certificateOf(request),
       });
-      const memory = streamOf(response);
+      const memory = memoryOf(response);
       const signal = gatewaySignal(request, response);
       if (stream !== undefined) {
         allowPauses(request);

@@ -1,6 +1,6 @@
 /**
- * Serves most gRPC calls of the KV service without the Connect library, whose overhead would dominate. The
- * library still handles other formats and options, and reports invalid messages.
+ * Serves most gRPC calls of the KV and Watch services without the Connect library, whose overhead would
+ * dominate. The library still handles other formats and options, and reports invalid messages.
  */
 
 import {
@@ -16,9 +16,8 @@ import { backgroundClock } from '../../../../node/system/system-clock.ts';
 import type { Clock, RunningTimer } from '../../../../raft/clock/clock.ts';
 import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import { ErrorCode } from '../../../http2/frames.ts';
-import { encodeHeaders } from '../../../http2/hpack/header-encoder.ts';
 import type { CommonFields } from '../../../http2/request-head.ts';
-import { dateNow, Http2Response } from '../../../http2/serve-stream.ts';
+import { Http2Response } from '../../../http2/serve-stream.ts';
 import type { ServerStream, ShortMessage, StreamReceiver } from '../../../http2/server-stream.ts';
 import type { Client, Credentials } from '../../etcd/auth/client.ts';
 import type { ClientRequest } from '../../etcd/backend-client.ts';
@@ -30,11 +29,15 @@ import type { Services } from '../../etcd/services/services.ts';
 import type { CallCounters, CountedMethod } from '../../pages/metrics/call-counters.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
 import { MS_PER_UNIT } from './connect-adapter.ts';
+import { DirectWatch } from './direct-watch.ts';
 import { hasTooManyFields } from './field-limits.ts';
+import { CONTENT_TYPE, responseHead, trailersOf } from './grpc-format.ts';
 import { sendLargeResponse } from './large-response.ts';
 
 const CONTENT_TYPES: ReadonlySet<unknown> = new Set(['application/grpc', 'application/grpc+proto']);
 const ENCODINGS: ReadonlySet<unknown> = new Set([undefined, 'identity']);
+
+const WATCH_PATH = `/${rpc.Watch.typeName}/Watch`;
 
 /** gRPC allows eight digits. */
 const TIMEOUT = /^\d{1,8}[HMSmun]$/;
@@ -42,8 +45,14 @@ const TIMEOUT = /^\d{1,8}[HMSmun]$/;
 export class DirectCalls {
   /** By path. */
   readonly #methods = new Map<string, DirectCallOptions>();
+  readonly #beginWatch: (stream: ServerStream) => void;
 
-  constructor({ kv, fastReads, fastPuts, clientOf }: Services, counters: CallCounters, scale = 1) {
+  constructor(services: Services, counters: CallCounters, scale = 1) {
+    const { kv, fastReads, fastPuts, clientOf } = services;
+    const watches = counters.method(WATCH_PATH);
+    this.#beginWatch = (stream) => {
+      stream.receiver = new DirectWatch(stream, services, watches);
+    };
     const methods: Readonly<Record<string, Pick<DirectCallOptions, 'method' | 'fastMethod'>>> = {
       Range: {
         method: methodOf(rpc.KV.method.range, (...call) => kv.range(...call)),
@@ -70,7 +79,9 @@ export class DirectCalls {
   /** Serves the call or passes it on, possibly after its message has arrived. */
   begin(stream: ServerStream, passOn: PassOn): void {
     const { common, timeout } = stream.head;
-    const options = this.#methods.get(common.path);
+    if (common.path === WATCH_PATH && timeout === undefined && isPlain(common))
+      return this.#beginWatch(stream);
+    const options = common.headers.hasleader === undefined ? this.#methods.get(common.path) : undefined;
     const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
     if (options === undefined || !isPlain(common) || timeoutMs === 0) return passOn(stream, []);
     const call = new DirectCall(stream, options, passOn);
@@ -81,10 +92,7 @@ export class DirectCalls {
 
 function isPlain({ method, headers }: CommonFields): boolean {
   return (
-    method === 'POST' &&
-    CONTENT_TYPES.has(headers['content-type']) &&
-    ENCODINGS.has(headers['grpc-encoding']) &&
-    headers.hasleader === undefined
+    method === 'POST' && CONTENT_TYPES.has(headers['content-type']) && ENCODINGS.has(headers['grpc-encoding'])
   );
 }
 
@@ -118,9 +126,8 @@ function timeoutMsOf(header: string): number {
 
 /** Larger messages go to the Connect handler, which yields to the event loop between copying and parsing. */
 const MAX_DIRECT_BYTES = 256 * 1024;
-const CONTENT_TYPE = 'application/grpc+proto';
 const OK = '0';
-const OK_TRAILERS = encodeHeaders({ 'grpc-status': OK });
+const OK_TRAILERS = trailersOf(undefined);
 
 /** Parses a message, or throws if it is invalid. The returned function executes the call. */
 type DirectMethod = (message: Uint8Array) => (call: ClientRequest) => Promise<Uint8Array | KvResponse>;
@@ -281,11 +288,10 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
     }
   }
 
-  #fail({ code, rawMessage }: ConnectError): void {
+  #fail(error: ConnectError): void {
     if (this.#largeResponse !== undefined) return this.#stream.close(ErrorCode.internalError);
-    const status = String(code);
     this.#stream.sendHeaders(responseHead());
-    this.#end(status, encodeHeaders({ 'grpc-message': encodeURI(rawMessage), 'grpc-status': status }));
+    this.#end(String(error.code), trailersOf(error));
   }
 
   #end(status: string, trailers: Buffer): void {
@@ -332,19 +338,6 @@ function withPrefix(message: Uint8Array): Buffer {
   const body = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
   body.set(message, writePrefix(body, 0, message.length));
   return body;
-}
-
-let head: Buffer = Buffer.alloc(0);
-let headDate = '';
-
-/**
- * The encoded header block that all responses share. It is rebuilt once per second, when its `date` changes.
- */
-function responseHead(): Buffer {
-  const date = dateNow();
-  if (date !== headDate) head = encodeHeaders({ ':status': 200, 'content-type': CONTENT_TYPE, date });
-  headDate = date;
-  return head;
 }
 
 interface LimitedCall {

@@ -1,5 +1,10 @@
-/** The formats that a gRPC client can declare for its messages. The Connect library knows only a few. */
+/**
+ * The formats that a gRPC client can declare for its messages, of which the Connect library knows only a few,
+ * and the headers of the responses that bypass that library.
+ */
 import { Code, ConnectError } from '@connectrpc/connect';
+import { encodeHeaders } from '../../../http2/hpack/header-encoder.ts';
+import { dateNow } from '../../../http2/serve-stream.ts';
 
 /** A content type with an optional format (`+proto`) and parameters (`; charset=utf-8`). */
 const GRPC_TYPE = /^(application\/grpc(?:-web)?)\s*(?:\+([^;]*))?(?:;|$)/i;
@@ -21,14 +26,16 @@ export function isGrpcType(type: string | undefined): boolean {
   return type !== undefined && GRPC_TYPE.test(type);
 }
 
+export const unexpectedFormat = (flag: number) =>
+  new ConnectError(`grpc: received unexpected payload format ${flag}`, Code.Internal);
+
 /** Passes the body through. Throws gRPC-Go's error at a message whose compression flag is neither 0 nor 1. */
 export async function* inKnownFormats(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let [prefixBytes, messageBytes] = [0, 0];
   for await (const chunk of body) {
     for (let at = 0; at < chunk.length; ) {
       const byte = chunk[at] as number;
-      if (prefixBytes === 0 && byte > COMPRESSED)
-        throw new ConnectError(`grpc: received unexpected payload format ${byte}`, Code.Internal);
+      if (prefixBytes === 0 && byte > COMPRESSED) throw unexpectedFormat(byte);
       if (prefixBytes < PREFIX_BYTES) {
         messageBytes = prefixBytes === 0 ? 0 : messageBytes * 256 + byte;
         prefixBytes += 1;
@@ -42,4 +49,24 @@ export async function* inKnownFormats(body: AsyncIterable<Uint8Array>): AsyncGen
     }
     yield chunk;
   }
+}
+
+export const CONTENT_TYPE = 'application/grpc+proto';
+
+let head: Buffer = Buffer.alloc(0);
+let headDate = '';
+
+/**
+ * The encoded header block that all responses share. It is rebuilt once per second, when its `date` changes.
+ */
+export function responseHead(): Buffer {
+  const date = dateNow();
+  if (date !== headDate) head = encodeHeaders({ ':status': 200, 'content-type': CONTENT_TYPE, date });
+  headDate = date;
+  return head;
+}
+
+export function trailersOf(error: ConnectError | undefined): Buffer {
+  if (error === undefined) return encodeHeaders({ 'grpc-status': '0' });
+  return encodeHeaders({ 'grpc-message': encodeURI(error.rawMessage), 'grpc-status': String(error.code) });
 }

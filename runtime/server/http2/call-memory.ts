@@ -1,0 +1,143 @@
+/** Charges the memory of a call to its connection and to the process, with HTTP/2 or HTTP/1.1. */
+
+import { ByteBudget } from './byte-budget.ts';
+import type { ConnectionLimits, ReachedLimit } from './connection-limits.ts';
+import type { MemoryBudget } from './memory-budget.ts';
+
+/** Every call is charged this much. It covers a small response, which therefore never waits for memory. */
+export const CALL_BYTES = 8 * 1024;
+
+export class ConnectionMemory {
+  readonly requests: ByteBudget;
+  readonly results: ByteBudget;
+  readonly events: ByteBudget;
+  readonly budget: MemoryBudget;
+  readonly onLimit: (limit: ReachedLimit) => void;
+  #callBytes = 0;
+  #streamBytes = 0;
+
+  constructor(limits: ConnectionLimits, onLimit: (limit: ReachedLimit) => void) {
+    this.budget = limits.budget;
+    this.requests = new ByteBudget(limits.requestBytes);
+    this.results = new ByteBudget(limits.resultBytes);
+    this.events = new ByteBudget(limits.eventBytes, limits.budget.responses);
+    this.onLimit = onLimit;
+  }
+
+  /** Reports the limit if calls of this kind may take no more memory. */
+  admits(isStream: boolean): boolean {
+    const isAdmitted = this.budget.admits(isStream ? this.#streamBytes : this.#callBytes, isStream);
+    if (!isAdmitted) this.onLimit('budget');
+    return isAdmitted;
+  }
+
+  add(bytes: number, isStream: boolean): void {
+    if (isStream) this.#streamBytes += bytes;
+    else this.#callBytes += bytes;
+    this.budget.freeBytes -= bytes;
+  }
+}
+
+export abstract class CallMemory {
+  readonly #connection: ConnectionMemory;
+  /** True if the call may stay open indefinitely, like a watch. */
+  readonly #isStream: boolean;
+  #heldBytes = 0;
+  /** What the call has taken of its connection's `results`, and of the budget's `responses`. */
+  #resultBytes = 0;
+  #sharedBytes = 0;
+  #awaited: ByteBudget | undefined;
+  #isClosed = false;
+
+  constructor(connection: ConnectionMemory, isStream: boolean) {
+    this.#connection = connection;
+    this.#isStream = isStream;
+  }
+
+  /** Ends the call, because there is no memory for it. */
+  protected abstract cancel(): void;
+
+  get closed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Whether the call may take more memory. */
+  get hasRoom(): boolean {
+    return !this.#isClosed && this.#connection.admits(this.#isStream);
+  }
+
+  /** Charges memory to the call until it ends, or negative `bytes` free it. */
+  charge(bytes: number): void {
+    if (this.#isClosed) return;
+    this.#heldBytes += bytes;
+    this.#connection.add(bytes, this.#isStream);
+  }
+
+  /** Like `charge`, but returns false and cancels the call if there is no room. */
+  hold(bytes: number): boolean {
+    const { hasRoom } = this;
+    if (hasRoom) this.charge(bytes);
+    else this.cancel();
+    return hasRoom;
+  }
+
+  /** Charges a result to the call until it ends. Returns false if there is no room for it now. */
+  holdResult(bytes: number): boolean {
+    if ((bytes <= CALL_BYTES && this.#resultBytes === 0) || this.#isClosed) return true;
+    const { results, budget } = this.#connection;
+    // A result may have grown while its call waited. Under steady writes it would otherwise never be sent.
+    if (!(results.admits(bytes) && budget.responses.admits(bytes)) && bytes > 2 * this.#resultBytes)
+      return false;
+    this.#reserve(bytes, bytes);
+    return true;
+  }
+
+  /**
+   * Resolves when `bytes` are reserved for a result, or the call has ended. It waits for its connection
+   * first, so that one client cannot fill the queue that all share.
+   */
+  untilRoom(bytes: number): Promise<void> {
+    const { results, budget } = this.#connection;
+    const when = (awaited: ByteBudget, limit: ReachedLimit, next: () => void) =>
+      awaited.admits(bytes) || this.#isClosed ? next() : this.wait(awaited, limit, next);
+    return new Promise((resolve) => {
+      this.#reserve(0, 0);
+      if (this.holdResult(bytes)) return resolve();
+      when(results, 'resultBytes', () => {
+        this.#reserve(bytes, 0);
+        when(budget.responses, 'responses', () => resolve(this.#reserve(bytes, bytes)));
+      });
+    });
+  }
+
+  /** Returns true if the connection has too many unread events. It then calls `resume` when there is room. */
+  defersEvents(resume: () => void): boolean {
+    if (!this.#connection.events.isSpent || this.#isClosed) return false;
+    this.wait(this.#connection.events, 'eventBytes', resume);
+    return true;
+  }
+
+  protected wait(budget: ByteBudget, limit: ReachedLimit, onWoken: () => void): void {
+    this.#connection.onLimit(limit);
+    this.#awaited = budget;
+    budget.wait(this, onWoken);
+  }
+
+  /** Call it once, when the call has ended. */
+  protected free(): void {
+    this.charge(-this.#heldBytes);
+    this.#isClosed = true;
+    this.#awaited?.wake(this);
+    if (this.#resultBytes > 0) this.#reserve(0, 0);
+  }
+
+  #reserve(resultBytes: number, sharedBytes: number): void {
+    const moreResultBytes = resultBytes - this.#resultBytes;
+    const moreSharedBytes = sharedBytes - this.#sharedBytes;
+    this.#resultBytes = resultBytes;
+    this.#sharedBytes = sharedBytes;
+    // Adding nothing would wake the next waiting call, before this one has had its turn.
+    if (moreSharedBytes !== 0) this.#connection.budget.responses.add(moreSharedBytes);
+    if (moreResultBytes !== 0) this.#connection.results.add(moreResultBytes);
+  }
+}

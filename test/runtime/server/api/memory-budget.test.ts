@@ -1,0 +1,180 @@
+/** The memory that all connections share, which these tests lower. */
+
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
+import { getHeapStatistics } from 'node:v8';
+import { expect, it, onTestFinished } from 'vitest';
+import { DEFAULT_LIMITS } from '../../../../runtime/server/http2/connection-limits.ts';
+import { MemoryBudget } from '../../../../runtime/server/http2/memory-budget.ts';
+import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
+import { put } from '../../store/kv-driver.ts';
+import { beginCall, enveloped } from './raw-grpc.ts';
+import { post, serve } from './served.ts';
+
+const MIB = 1024 * 1024;
+const CREATE_WATCH = enveloped(Buffer.from('\x0a\x03\x0a\x01k'));
+const CANCEL_WATCH = enveloped(Buffer.from('\x12\x00'));
+const READ = enveloped(Buffer.from('\x0a\x01k'));
+
+/** Two ports of one process, whose open calls may take `halfBytes`, and their responses as much. */
+async function served(halfBytes: number) {
+  const defaults = { ...DEFAULT_LIMITS };
+  const budget = new MemoryBudget(2 * halfBytes);
+  Object.assign(DEFAULT_LIMITS, { budget });
+  onTestFinished(() => void Object.assign(DEFAULT_LIMITS, defaults));
+  const warnings: string[] = [];
+  const { url, node } = await serve({ onWarning: (warning) => warnings.push(warning) });
+  const client = (at = url) => {
+    const session = connect(at);
+    onTestFinished(() => session.destroy());
+    return session;
+  };
+  const write = (bytes: number) => node.propose(encodeRequest(put('k', 'x'.repeat(bytes))));
+  return { url, node, budget, warnings, client, write };
+}
+
+const beginWatch = (session: ClientHttp2Session) =>
+  beginCall(session, '', { ':path': '/etcdserverpb.Watch/Watch' }).on('error', () => {});
+
+/** Resolves with the next chunk of the response, or with null if the stream closes first. */
+const nextOf = (stream: ClientHttp2Stream) =>
+  new Promise<Buffer | null>((resolve) => {
+    const onClose = () => resolve(null);
+    stream.once('close', onClose).once('data', (chunk: Buffer) => {
+      stream.off('close', onClose);
+      resolve(chunk);
+    });
+  });
+
+const opensWatch = async (session: ClientHttp2Session) =>
+  (await nextOf(beginWatch(session).end(CREATE_WATCH))) !== null;
+
+const reads = async (session: ClientHttp2Session) =>
+  (await nextOf(
+    beginCall(session, 'Range')
+      .on('error', () => {})
+      .end(READ),
+  )) !== null;
+
+/** Returns how often `open` has succeeded before it failed, or the limit if it never did. */
+async function countUntilRefused(open: () => Promise<boolean>, limit = 1000): Promise<number> {
+  let count = 0;
+  while (count < limit && (await open())) count += 1;
+  return count;
+}
+
+it('open calls may take a third of the heap', () => {
+  const { heap_size_limit: heapBytes } = getHeapStatistics();
+
+  // Connections of other tests may still be closing.
+  expect(DEFAULT_LIMITS.budget.freeBytes / heapBytes).toBeCloseTo(1 / 3, 2);
+});
+
+it('clients that leak streams are refused, which is logged, and every client is still served', async () => {
+  const { client, warnings } = await served(4 * MIB);
+  const [first, second, modest] = [client(), client((await serve()).url), client()];
+
+  const ofFirst = await countUntilRefused(() => opensWatch(first));
+  const ofSecond = await countUntilRefused(() => opensWatch(second));
+
+  // Three quarters of 13/16 of the budget, and then of the rest, at 9 KiB for each stream.
+  expect([ofFirst, ofSecond].map((count) => Math.round(count / 10) * 10)).toEqual([280, 70]);
+  expect(warnings).toEqual([expect.stringMatching(/127\.0\.0\.1 has reached .* all connections share/)]);
+  expect([await opensWatch(modest), await reads(modest), await reads(first)]).toEqual([true, true, true]);
+});
+
+it('a refused stream is safe to retry, and the memory of a closed connection is free again', async () => {
+  const { client, budget } = await served(MIB);
+  const leaking = client();
+  await countUntilRefused(() => opensWatch(leaking));
+
+  const [error] = await once(beginWatch(leaking).end(CREATE_WATCH), 'error');
+  leaking.destroy();
+
+  expect(error.message).toContain('REFUSED_STREAM');
+  await expect.poll(() => budget.freeBytes).toBe(MIB);
+});
+
+it('watches on one stream count too, and a canceled one makes room', async () => {
+  const { client } = await served(MIB / 2);
+  const stream = beginWatch(client());
+  const send = async (message: Buffer) => {
+    stream.write(message);
+    return String(await nextOf(stream));
+  };
+  const creates = async () => !(await send(CREATE_WATCH)).includes('no memory for further watches');
+
+  const count = await countUntilRefused(creates);
+  await send(CANCEL_WATCH);
+
+  expect(Math.round(count / 100)).toBe(5);
+  expect([await creates(), await creates()]).toEqual([true, false]);
+});
+
+it('watches over HTTP/1.1, each on its own connection, leave room for reads and probes', async () => {
+  const { url, client, budget, warnings } = await served(MIB);
+  const sent: ReturnType<typeof request>[] = [];
+  let status: number | undefined;
+  const opens = async () => {
+    const watch = request(`${url}/v3/watch`, { method: 'POST', agent: false }).on('error', () => {});
+    sent.push(watch.end('{"create_request":{"key":"aw=="}}'));
+    status = (await once(watch, 'response'))[0].statusCode;
+    return status === 200;
+  };
+
+  const count = await countUntilRefused(opens, 100);
+
+  expect([count, status, warnings.length]).toEqual([19, 503, 1]);
+  expect([await reads(client()), (await post(`${url}/v3/kv/range`, { key: 'aw==' }))[0]]).toEqual([
+    true,
+    200,
+  ]);
+  expect((await fetch(`${url}/health`)).status).toBe(200);
+  for (const watch of sent) watch.destroy();
+  await expect.poll(() => budget.freeBytes).toBe(MIB);
+});
+
+it('large reads of all connections wait for those that are unread, and small ones do not', async () => {
+  const { url, client, write, warnings, budget } = await served(MIB);
+  await write(600_000);
+  const unread = [client(), client()].map((session) => beginCall(session, 'Range').end(READ));
+  await Promise.all(unread.map((stream) => once(stream, 'response')));
+  const ended: string[] = [];
+
+  const waiting = [
+    reads(client()).then(() => ended.push('gRPC')),
+    post(`${url}/v3/kv/range`, { key: 'aw==' }).then(() => ended.push('HTTP/1.1')),
+  ];
+  await expect.poll(() => warnings).toEqual([expect.stringContaining('large reads wait')]);
+  await post(`${url}/v3/kv/range`, { key: 'eA==' });
+  ended.push('small');
+  for (const stream of unread) stream.resume();
+  await Promise.all(waiting);
+
+  expect([ended[0], ended.length]).toEqual(['small', 3]);
+  await expect.poll(() => budget.responses.isSpent).toBe(false);
+});
+
+it('events wait on a connection that does not read once the budget is spent, and not on others', async () => {
+  const { client, write, warnings } = await served(MIB);
+  const [frozen, reading] = [client(), client()];
+  const streams = [...Array(40).fill(frozen), reading].map((session) =>
+    beginWatch(session).end(CREATE_WATCH),
+  );
+  await Promise.all(streams.map((stream) => once(stream, 'readable')));
+  const receivesEvent = async (stream: ClientHttp2Stream) => {
+    let bytes = 0;
+    for await (const chunk of stream) {
+      bytes += chunk.length;
+      if (bytes > 400_000) return true;
+    }
+    return false;
+  };
+
+  await write(400_000);
+
+  expect(await receivesEvent(streams.pop() as ClientHttp2Stream)).toBe(true);
+  expect(warnings).toEqual([expect.stringContaining('further events wait')]);
+  expect(await Promise.all(streams.map(receivesEvent))).not.toContain(false);
+});

@@ -26,6 +26,7 @@ const KUBERNETES_ROWS = [
   'list',
   'fanout:10@20',
   'fanout:10',
+  'streams:5000',
   'idle',
   'start',
 ];
@@ -76,8 +77,9 @@ function lineOf(program: ProgramFigures, position: number): string {
     const digits = { minimumFractionDigits: decimals, maximumFractionDigits: decimals };
     return (value?.toLocaleString('en-US', digits) ?? '').padStart(FIGURE_WIDTH);
   });
-  const { name, failed = 0, elections } = program;
+  const { name, failed = 0, elections, memoryKiB } = program;
   const notes =
+    (memoryKiB === undefined ? '' : `   ${memoryKiB.toFixed(0)} KiB`) +
     (elections === undefined ? '' : `   ${elections} elections`) +
     (failed === 0 ? '' : `   ${failed} failed`);
   return (`  ${name}`.padEnd(NAME_WIDTH) + cells.join('') + notes).trimEnd();

@@ -1,10 +1,13 @@
 /** The rows of a comparison. Each is named `kind`, `kind:N` or `kind:N@RATE`. */
 
+import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
+import { defined } from '../../runtime/base/assert.ts';
+import { WatchRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { Subprocess } from '../lib/subprocess.ts';
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import { measureGoClient } from './go-client.ts';
-import { GrpcCaller } from './grpc-caller.ts';
+import { GrpcCaller, grpcMessage } from './grpc-caller.ts';
 import { GrpcLoad, KEY_RANGE, MAX_CONNECTIONS, type Operation, smallKeys, VALUE_BYTES } from './grpc-load.ts';
 import { Collection, OBJECT_BYTES, PAGE_KEYS, pages, updates, Watchers } from './kubernetes-load.ts';
 import { type LoadOptions, type MeasuredLoad, measureLoad, runLoad, type Send } from './load.ts';
@@ -15,6 +18,8 @@ export interface Measurement {
   readonly cpuMicroseconds?: number;
   /** The duration that the title of the row describes. */
   readonly timeMs?: number;
+  /** The growth of the server's resident memory per operation. */
+  readonly memoryKiB?: number;
   readonly perSecond?: number;
   readonly p99Ms?: number;
   /** The time from the last response to a write until the last watch event. */
@@ -91,6 +96,10 @@ const kinds: Readonly<Record<string, Kind>> = {
     title: (count) => `Puts of 256 bytes to ${WATCHERS} watchers, ${clientsText(count)}`,
     measure: measureFanOut,
     goLoad: { operation: 'put', watchers: WATCHERS },
+  },
+  streams: {
+    title: (count) => `Opening one of ${count} watch streams on a new single server`,
+    measure: measureStreams,
   },
   idle: { title: () => 'One second without clients', measure: measureIdle, hasNoClient: true },
   start: {
@@ -263,6 +272,32 @@ function measureStart({ program }: ComparedCluster): Promise<Measurement> {
     async ([single]) => ({ cpuMicroseconds: await totalOf(single as ComparedCluster) }),
     { size: 1 },
   );
+}
+
+const STREAMS_AT_ONCE = 100;
+
+/** Like etcd's Java client after a reconnect: one connection, and a stream for each watch. */
+function measureStreams({ program }: ComparedCluster, { clients: count, warmupMs }: LoadOptions) {
+  const measure = async (single: ComparedCluster, caller: GrpcCaller): Promise<Measurement> => {
+    const open = (at: number) => {
+      const requestUnion = { case: 'createRequest', value: { key: Buffer.from(`key${at}`) } } as const;
+      const stream = caller.open('Watch/Watch', () => {});
+      stream.write(grpcMessage(WatchRequestSchema, { requestUnion }));
+      return once(stream, 'data');
+    };
+    const bytes = await single.leaderMemoryBytes();
+    await pause(warmupMs);
+    const microseconds = await totalOf(single);
+    for (let at = 0; at < count; at += STREAMS_AT_ONCE)
+      await Promise.all(
+        Array.from({ length: Math.min(STREAMS_AT_ONCE, count - at) }, (_, more) => open(at + more)),
+      );
+    const cpuMicroseconds = ((await totalOf(single)) - microseconds) / count;
+    return { cpuMicroseconds, memoryKiB: ((await single.leaderMemoryBytes()) - bytes) / 1024 / count };
+  };
+  const measureOn = (single: ComparedCluster) =>
+    withCallers(single, 1, ([caller]) => measure(single, defined(caller)));
+  return withClusters([program], ([single]) => measureOn(defined(single)), { size: 1 });
 }
 
 /** Each busy process also ends when this process does. */

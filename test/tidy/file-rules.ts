@@ -34,7 +34,8 @@ const purity: FileRule = ({ path, text }) => {
 /** The real machine itself, and what works only there: TLS, threads, traces, metrics and offline tools. */
 const outsideEnvironment = new RegExp(
   `^runtime/(actors/environment|node/(${[
-    'system/(system-.*|windows|open-files|space-limits|file-system|disk-syncs|lock/.*)|text-files/(read-text-.*|packed-files)',
+    'system/(system-.*|windows|open-files|large-files|space-limits|file-system|disk-syncs|lock/.*)',
+    'text-files/(read-text-.*|packed-files)',
     '(tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
     'storage/(read-directory|shared-log/read-group|value-files)',
     'backup/(save-tables|replay-replica)',

@@ -134,6 +134,8 @@ export class FileStorage implements Storage {
       votes = await this.#openVotes();
       this.#snapshots.open();
       removeLeftovers(this.#location);
+      // An incomplete snapshot may have filled the disk, and recovery needs its space.
+      await this.#files.whenFreed?.();
       const { image, writer } = await this.#openLog(votes, syncs);
       this.#opened = { lock, votes, writer, syncs };
       return image;
@@ -216,6 +218,7 @@ export class FileStorage implements Storage {
     await this.#snapshots.close();
     if (opened === null) return;
     await opened.writer.close();
+    await this.#files.whenFreed?.();
     opened.votes.close();
     // After a failure, the last batch may be only in the page cache, and the next start must write it again.
     if (this.#failure === null) opened.syncs.end(opened.writer.lastSequence);

@@ -4,7 +4,8 @@ import * as fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { codeOf } from '../../base/value-kinds.ts';
-import { isShortage } from '../../raft/storage/storage-errors.ts';
+import { isFullDisk, isShortage } from '../../raft/storage/storage-errors.ts';
+import { closeFile, shrink, unlinkFile, whenFreed } from './large-files.ts';
 import { cannotSyncDirectory, despiteScanners, directoryFlags } from './windows.ts';
 
 /** Every data directory has this file from its first start on. */
@@ -26,6 +27,7 @@ export interface FileSystem {
   sizeOf(file: number): number;
   /** The mode `create` creates the file, or truncates an existing one. */
   open(path: string, mode: 'create' | 'existing'): number;
+  /** If the file has been removed, its space may become free later. */
   close(file: number): void;
   /** Returns the number of written bytes, which may be smaller than requested. */
   writeSync(file: number, bytes: Buffer, position: number): number;
@@ -39,10 +41,15 @@ export interface FileSystem {
   rename(from: string, to: string): void;
   /** Creates a hard link. Fails with EEXIST if `to` exists. */
   link(from: string, to: string): void;
+  /** The name is gone when this returns. The space may become free later. */
   remove(path: string): void;
   /** Removes an empty directory. A file system without it has no directories of its own. */
   removeDirectory?(path: string): void;
   truncate(path: string, byteLength: number): void;
+  /** @internal Frees most blocks beyond `byteLength` in the thread pool, so that `truncate` is quick. */
+  shrink?(file: number, byteLength: number): Promise<void>;
+  /** @internal Resolves when the space of the files that were removed and closed is free. Never rejects. */
+  whenFreed?(): Promise<void>;
   /** The space available to this user. Only used in error messages. */
   freeBytes?(directory: string): number;
   /**
@@ -63,9 +70,14 @@ export const nodeFileSystem: FileSystem = {
   readSync: (file, bytes, position) => fs.readSync(file, bytes, 0, bytes.length, position),
   sizeOf: (file) => fs.fstatSync(file).size,
   open: (path, mode) => (mode === 'create' ? openDataFile(path, O_RDWR | O_TRUNC) : fs.openSync(path, 'r+')),
-  close: (file) => fs.closeSync(file),
+  close: closeFile,
   writeSync: (file, bytes, position) => fs.writeSync(file, bytes, 0, bytes.length, position),
-  write: async (file, bytes, position) => (await write(file, bytes, 0, bytes.length, position)).bytesWritten,
+  write: async (file, bytes, position) => {
+    const attempt = () => write(file, bytes, 0, bytes.length, position);
+    // The caller may just have deleted files to make room, and their space may not be free yet.
+    const retry = (cause: unknown) => (isFullDisk(cause) ? whenFreed().then(attempt) : Promise.reject(cause));
+    return (await attempt().catch(retry)).bytesWritten;
+  },
   flushSync: (file) => fs.fdatasyncSync(file),
   flush: (file) => fdatasync(file),
   flushDirectorySync: (directory) => {
@@ -92,9 +104,11 @@ export const nodeFileSystem: FileSystem = {
   },
   rename: (from, to) => despiteScanners(() => fs.renameSync(from, to)),
   link: (from, to) => fs.linkSync(from, to),
-  remove: (path) => despiteScanners(() => fs.unlinkSync(path)),
+  remove: (path) => unlinkFile(path, () => despiteScanners(() => fs.unlinkSync(path))),
   removeDirectory: (path) => fs.rmdirSync(path),
   truncate: (path, byteLength) => fs.truncateSync(path, byteLength),
+  shrink,
+  whenFreed,
   freeBytes: (directory) => {
     const { bavail, bsize } = fs.statfsSync(directory);
     return bavail * bsize;

@@ -154,7 +154,11 @@ export class SegmentSupply {
     if (spare !== undefined) this.#spares.pop();
     let path = temporary;
     try {
-      if (spare !== undefined) this.#files.truncate(temporary, segmentBytes);
+      if (spare !== undefined) {
+        // The spare is larger than a segment if it was made for a large batch.
+        await this.#files.shrink?.(file, segmentBytes);
+        this.#files.truncate(temporary, segmentBytes);
+      }
       const bytes = segmentHeaderBlock(identity, { version: format, ordinal, segmentBytes });
       await writeAll(this.#files, { file, bytes, from: 0, to: bytes.length, position: 0 });
       await this.#fillWithZeros(file, DISK_BLOCK_BYTES, segmentBytes);

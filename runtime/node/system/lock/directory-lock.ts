@@ -11,6 +11,7 @@ import { dirname, join } from 'node:path';
 import { codeOf } from '../../../base/value-kinds.ts';
 import { isFullDisk, StorageLockedError } from '../../../raft/storage/storage-errors.ts';
 import { type FileSystem, isMissing, VOTE_FILE, writeAllSync } from '../file-system.ts';
+import { LOCAL_FILE_SYSTEMS } from '../local-volumes.ts';
 import { optionalKoffi } from '../optional-koffi.ts';
 import { despiteScanners, isOpenUnshared, isWindows, openUnshared } from '../windows.ts';
 import { holderIn, isRunning, type LockHolder, thisProcess } from './lock-holder.ts';
@@ -273,15 +274,6 @@ function readHolder(files: FileSystem, path: string): LockHolder | null {
 }
 
 // Decides whether the holder of a lock file can still write to the directory.
-
-/**
- * The statfs magic numbers of local Linux file systems: ext2 to ext4, XFS, Btrfs, tmpfs, ramfs, overlay, ZFS,
- * F2FS, bcachefs, JFS, NILFS, UBIFS. Any other volume may be mounted on several machines.
- */
-const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
-  0xef53, 0x58465342, 0x9123683e, 0x01021994, 0x858458f6, 0x794c7630, 0x2fc12fc1, 0xf2f52010, 0xca451a4e,
-  0x3153464a, 0x3434, 0x24051905,
-]);
 
 /**
  * Whether the holder is alive. Checks the kernel lock, then the pid, then probes, and stops at the first

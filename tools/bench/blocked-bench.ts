@@ -1,4 +1,4 @@
-/** Measures how long each kind of request blocks the event loop of a server that has many keys. */
+/** Measures how long each kind of request, and snapshots, block the event loop of a server with much data. */
 
 import { availableParallelism } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,7 +11,7 @@ import {
   RangeRequest_SortTarget as Target,
   Watch,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
-import { withCluster } from './cluster-process.ts';
+import { type BenchCluster, withCluster } from './cluster-process.ts';
 import { GrpcCaller, KEYS_PER_TRANSACTION, putKeys } from './grpc-caller.ts';
 import { blockedMs, type LongestBlock } from './loop-monitor.ts';
 import { progress } from './progress.ts';
@@ -93,27 +93,82 @@ export function benchBlocked(keys: number) {
   const servers = Math.min(3, Math.max(1, availableParallelism() - 1));
   return withCluster({ servers }, async (cluster) => {
     const caller = new GrpcCaller(cluster.endpoints[await cluster.leader()] as string);
-    const takeLongest = async () => {
-      const reports = await Promise.all(
-        cluster.processes.map((server) => server.request({ kind: 'longest block' }, 'longest block')),
-      );
-      return reports.map(({ longest }) => longest).reduce(worse);
-    };
     progress(`writing ${keys} keys`);
     await fill(caller, keys);
     /** The longest event-loop stall on any server, by kind of request. */
     const longest: Record<string, LongestBlock> = {};
     for (const [name, request] of Object.entries(requests(keys))) {
       progress(name);
-      await takeLongest();
+      await takeLongest(cluster);
       await request(caller);
       // Some of the work may happen after the response.
       await pause(AFTERWARDS_MS);
-      longest[name] = await takeLongest();
+      longest[name] = await takeLongest(cluster);
     }
     caller.close();
     return { keys, servers, longest };
   });
+}
+
+/** A transaction then has 1 MB. */
+const LARGE_VALUE_BYTES = 10_000;
+/** Each replaces an older one, except perhaps the first. */
+const SNAPSHOTS = 3;
+/** The store is compacted after this many keys have been overwritten, so that it keeps its size. */
+const KEYS_PER_ROUND = 2000;
+/** The last snapshot's predecessor and the log before it are deleted in this time. */
+const DELETION_MS = 3000;
+
+/** Three servers take snapshots, while one client overwrites large values and another sends small puts. */
+export function benchSnapshots(megabytes: number) {
+  return withCluster({ servers: 3 }, async (cluster) => {
+    const caller = new GrpcCaller(cluster.endpoints[await cluster.leader()] as string);
+    const statuses = () =>
+      Promise.all(cluster.processes.map((server) => server.request({ kind: 'status' }, 'status')));
+    const term = async () => Math.max(...(await statuses()).map(({ currentTerm }) => currentTerm));
+    const write = (keys: number) => putKeys(caller, keys, { nameOf, valueBytes: LARGE_VALUE_BYTES });
+    const smallPut = () => caller.request(KV.method.put, { key: Buffer.from('small') });
+    const keys = (megabytes * 1e6) / LARGE_VALUE_BYTES;
+    const overwrite = async () => {
+      await write(Math.min(keys, KEYS_PER_ROUND));
+      await caller.call(KV.method.compact, { revision: (await smallPut()).header?.revision ?? 0n });
+    };
+    let failed = 0;
+    const countFailure = () => {
+      failed += 1;
+    };
+    const firstTerm = await term();
+    progress(`writing ${megabytes} MB`);
+    await write(keys);
+
+    progress(`overwriting until each server has taken ${SNAPSHOTS} snapshots`);
+    await takeLongest(cluster);
+    let isLoading = true;
+    const smallPuts = (async () => {
+      while (isLoading) await smallPut().catch(countFailure);
+    })();
+    /** By server. The first is from before the load. */
+    const snapshotIndexes = cluster.processes.map(() => new Set<number>());
+    while (snapshotIndexes.some(({ size }) => size <= SNAPSHOTS)) {
+      for (const [at, { snapshotIndex }] of (await statuses()).entries())
+        snapshotIndexes[at]?.add(snapshotIndex);
+      await overwrite().catch(countFailure);
+    }
+    await pause(DELETION_MS);
+    isLoading = false;
+    await smallPuts;
+    caller.close();
+    const longest = { [`snapshots of ${megabytes} MB under load`]: await takeLongest(cluster) };
+    return { megabytes, longest, elections: (await term()) - firstTerm, failed };
+  });
+}
+
+/** The longest stall on any server since the last call. */
+async function takeLongest({ processes }: BenchCluster): Promise<LongestBlock> {
+  const reports = await Promise.all(
+    processes.map((server) => server.request({ kind: 'longest block' }, 'longest block')),
+  );
+  return reports.map(({ longest }) => longest).reduce(worse);
 }
 
 const worse = (one: LongestBlock, other: LongestBlock) => (blockedMs(one) < blockedMs(other) ? other : one);

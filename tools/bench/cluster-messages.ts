@@ -24,6 +24,8 @@ export type ServerReport =
       readonly kind: 'status';
       /** CPU time since the process started. */
       readonly processorMicroseconds: number;
+      readonly currentTerm: number;
+      readonly snapshotIndex: number;
     }
   /** The longest event-loop stall since the previous such request. */
   | { readonly kind: 'longest block'; readonly longest: LongestBlock }

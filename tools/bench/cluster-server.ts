@@ -66,7 +66,8 @@ process.on('message', async (request: ServerRequest) => {
     report({ kind: 'figures', figures });
   } else if (request.kind === 'status') {
     const { user, system } = process.cpuUsage();
-    report({ kind: 'status', processorMicroseconds: user + system });
+    const { currentTerm, snapshotIndex } = opened.status();
+    report({ kind: 'status', processorMicroseconds: user + system, currentTerm, snapshotIndex });
   } else {
     monitor ??= new LoopMonitor();
     report({ kind: 'longest block', longest: monitor.takeLongest() });

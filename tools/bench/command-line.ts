@@ -27,6 +27,7 @@ export function benchCommand(): Command {
       '--blocked',
       'how long each kind of request blocks the event loop of a server with N keys (100000)',
     )
+    .option('--snapshots <MB>', 'for --blocked: three servers with this much data take snapshots under load')
     .option('--etcd', 'raftchart and an installed etcd side by side, with mutual TLS, in N rounds (3)')
     .option('--compare <version>', 'puts and reads of a built checkout or a commit; also with --etcd')
     .option('--rows <names>', 'what --etcd and --compare measure, such as txn:64,list,starved:20')
@@ -58,6 +59,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     );
   if (flags.against !== undefined && name !== 'machines')
     throw new Error('--against belongs to --machines. Add that flag, or use --compare.');
+  if (flags.snapshots !== undefined && name !== 'blocked')
+    throw new Error('--snapshots belongs to --blocked. Add that flag.');
   if (flags.loadClient !== undefined && name !== 'etcd' && name !== 'compare')
     throw new Error('--load-client belongs to --etcd and --compare. Add one of these flags.');
   return {
@@ -70,6 +73,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     /** A checkout or a commit of raftchart to compare with. */
     other: compare as string | null,
     loadClient: (flags.loadClient ?? null) as 'go' | 'node' | null,
+    /** Null if `--blocked` measures requests. */
+    snapshotMegabytes: typeof flags.snapshots === 'string' ? countOf('--snapshots', flags.snapshots) : null,
     redis: (flags.redis ?? null) as string | null,
     against: (flags.against ?? null) as string | null,
     clientCounts: String(flags.clients)

@@ -2,14 +2,14 @@
 
 import { cpus, totalmem } from 'node:os';
 import { reportFailure } from '../lib/script-command.ts';
-import { benchBlocked } from './blocked-bench.ts';
+import { benchBlocked, benchSnapshots } from './blocked-bench.ts';
 import { benchCluster } from './cluster-bench.ts';
 import { type BenchSettings, benchCommand, readCommandLine, type SingleBenchmark } from './command-line.ts';
 import { type Report, reportComparison } from './comparison-reports.ts';
 import { benchCore } from './core-bench.ts';
 import { benchGroups, linesOfGroups } from './groups-bench.ts';
 import type { LoadFigures } from './load.ts';
-import { blockedMs } from './loop-monitor.ts';
+import { blockedMs, type LongestBlock } from './loop-monitor.ts';
 import { reportMachines } from './machines-bench.ts';
 
 const EXIT_INTERRUPTED = 130;
@@ -28,8 +28,14 @@ function table(title: string, figures: readonly LoadFigures[]): string {
   return [title, ' clients      puts/s    p50 ms    p99 ms', ...rows].join('\n');
 }
 
-async function reportBlocked(keys: number): Promise<Report> {
-  const figures = await benchBlocked(keys);
+async function reportBlocked(keys: number, { snapshotMegabytes }: BenchSettings): Promise<Report> {
+  if (snapshotMegabytes === null) return reportStalls(await benchBlocked(keys));
+  const figures = await benchSnapshots(snapshotMegabytes);
+  const counts = [line('elections', figures.elections, ''), line('failed requests', figures.failed, '')];
+  return { figures, lines: [...reportStalls(figures).lines, ...counts] };
+}
+
+function reportStalls(figures: { readonly longest: Readonly<Record<string, LongestBlock>> }): Report {
   const cells = (...texts: readonly string[]) => texts.map((text) => text.padStart(13)).join('');
   const rows = Object.entries(figures.longest)
     .sort(([, one], [, other]) => blockedMs(other) - blockedMs(one))

@@ -23,6 +23,7 @@ test.each([
   [['--etcd', '--clients', '1,x'], /--clients takes a whole number of at least 1, and not "x"/],
   [['--blocked', '5', '6'], /too many arguments/],
   [['--against', '0d10d03f'], /--against belongs to --machines/],
+  [['--snapshots', '1000'], /--snapshots belongs to --blocked/],
   [['--groups', '--load-client', 'go'], /--load-client belongs to --etcd and --compare/],
   [['--etcd', '--load-client', 'rust'], /Allowed choices are go, node/],
   [['5'], /"5" belongs to no flag/],

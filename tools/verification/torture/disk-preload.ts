@@ -165,6 +165,12 @@ function closeSync(file: number): void {
   real.closeSync(file);
 }
 
+/** Large files are closed in the thread pool. A held-back write must not reach the descriptor's next file. */
+function close(...given: Parameters<typeof fs.close>): void {
+  if (files.delete(given[0])) unsynced.saveAll();
+  real.close(...given);
+}
+
 /**
  * Wraps an fs function so that held-back writes are flushed first. As long as the power is on, the function
  * must see all writes, synced or not.
@@ -182,6 +188,7 @@ Object.assign(fs, {
   fdatasync,
   openSync,
   closeSync,
+  close,
   fdatasyncSync: (file: number) => syncSlowly(file, real.fdatasyncSync),
   fsyncSync: (file: number) => syncSlowly(file, real.fsyncSync),
   readFileSync: afterSaving(real.readFileSync),

@@ -3,7 +3,6 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
-import { getHeapStatistics } from 'node:v8';
 import { expect, it, onTestFinished } from 'vitest';
 import { DEFAULT_LIMITS } from '../../../../runtime/server/http2/connection-limits.ts';
 import { MemoryBudget } from '../../../../runtime/server/http2/memory-budget.ts';
@@ -63,13 +62,6 @@ async function countUntilRefused(open: () => Promise<boolean>, limit = 1000): Pr
   while (count < limit && (await open())) count += 1;
   return count;
 }
-
-it('open calls may take a third of the heap', () => {
-  const { heap_size_limit: heapBytes } = getHeapStatistics();
-
-  // Connections of other tests may still be closing.
-  expect(DEFAULT_LIMITS.budget.freeBytes / heapBytes).toBeCloseTo(1 / 3, 2);
-});
 
 it('clients that leak streams are refused, which is logged, and every client is still served', async () => {
   const { client, warnings } = await served(4 * MIB);

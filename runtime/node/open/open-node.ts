@@ -48,6 +48,7 @@ import {
 import { HistoryKeeper, historyKeepers } from '../data-directory/history-keeper.ts';
 import { type Identity, readIdentity, settleIdentity } from '../data-directory/identity/identity-file.ts';
 import { MachineFile } from '../data-directory/identity/machine-file.ts';
+import { readHistory } from '../data-directory/stored-history.ts';
 import { MachineVersions } from '../data-directory/versions/machine-versions.ts';
 import { VersionFile } from '../data-directory/versions/version-file.ts';
 import { FileStorage, type FileStorageOptions } from '../storage/file-storage.ts';
@@ -150,6 +151,12 @@ export interface OpenNodeOptions
 }
 
 type GivenOptions = OpenNodeOptions | Standalone<OpenNodeOptions>;
+
+/**
+ * An option that only `raftchart serve` sets: a new cluster starts at `machineVersion`, and only an upgraded
+ * one waits for `machineVersionDelayMs`. For an application's state machine, both wait.
+ */
+export const startsAtLatest = Symbol('startsAtLatest');
 
 /**
  * Opens the log, listens for peers, and joins the cluster. Rejects with InvalidOptionsError, with a storage
@@ -262,6 +269,7 @@ async function startNode(options: NodeSettings, preparation: Preparation): Promi
   machineFile.record();
   versions.follow(node);
   void versions.followBuilds();
+  void versions.raiseIfNew(node, () => node.sharedStore.read(readHistory));
   return node;
 }
 
@@ -495,6 +503,7 @@ function createVersions(options: NodeSettings, dependencies: VersionDependencies
   return new MachineVersions({
     supported: options.machineVersion ?? 1,
     delayMs: options.machineVersionDelayMs ?? 0,
+    startsAtLatest: startsAtLatest in options,
     clusterVersion,
     clock: environment.backgroundClock,
     file: new VersionFile(environment, options.dataDir, isFounder, register),

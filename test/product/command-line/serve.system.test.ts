@@ -66,6 +66,7 @@ describe('a server', () => {
 
     const server = await running(words);
     const health = await fetch(`http://127.0.0.1:${clientPort}/health`);
+    await server.prints('"event":"version"');
     const ending = await server.end('SIGTERM');
 
     expect(server.reports[0]).toEqual({
@@ -79,7 +80,7 @@ describe('a server', () => {
       .split('\n')
       .filter(Boolean)
       .map((line) => JSON.parse(line).event);
-    expect(events).toEqual(['listening', 'leader', 'stopping', 'stopped']);
+    expect(events).toEqual(['listening', 'leader', 'version', 'stopping', 'stopped']);
   });
 
   it('stops when its parent process is gone', async () => {

@@ -18,6 +18,7 @@ import {
 } from '../../cluster/cluster-version.ts';
 import type { VersionFile } from './version-file.ts';
 import {
+  beganWithLatest,
   decodeVersionQuery,
   encodeVersionMessage,
   foundingVersionOf,
@@ -44,6 +45,8 @@ export interface MachineVersionsOptions {
    * milliseconds.
    */
   readonly delayMs: number;
+  /** Whether a new cluster skips `delayMs` for the machine version, as it does for the cluster version. */
+  readonly startsAtLatest?: boolean;
   /** Sends a query to a peer. Rejects with TransportFailedError. */
   readonly ask: (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
   /** Whether this server has run since its cluster was created, and has never reached the peer. */
@@ -105,8 +108,8 @@ export class MachineVersions {
 
   /** Call this at each start, once the directory is locked. */
   open(): void {
-    const { clock, file, supported, hasJoined } = this.#options;
-    const { forMs, latestForMs, foundedWith = 1 } = file.noteStart(supported);
+    const { clock, file, supported, hasJoined, startsAtLatest } = this.#options;
+    const { forMs, latestForMs, foundedWith = 1 } = file.noteStart(supported, startsAtLatest);
     this.#foundedWith = hasJoined === true && foundedWith === 1 ? null : foundedWith;
     this.#sinceMs = clock.nowMs() - forMs;
     this.#latestSinceMs = clock.nowMs() - latestForMs;
@@ -169,11 +172,23 @@ export class MachineVersions {
     this.#node = node;
     if (this.#isClosed || this.#options.supported === 1) return;
     const { clock, delayMs } = this.#options;
-    this.#timer = clock.startTimer(Math.max(RETRY_MS, delayMs / ATTEMPTS_PER_DELAY), async () => {
+    const waitMs = beganWithLatest(this.#own) ? 0 : delayMs;
+    this.#timer = clock.startTimer(Math.max(RETRY_MS, waitMs / ATTEMPTS_PER_DELAY), async () => {
       // If the proposal is rejected or leadership is lost, the next attempt retries.
       const isDone = await this.#tryToRaise(node).catch(() => false);
       if (!isDone) this.follow(node);
     });
+  }
+
+  /**
+   * Lets the first leader of a new cluster raise the version without waiting for the timer of `follow`, which
+   * retries. `read` is a linearizable read: until one succeeds, a leader refuses the entry. Never rejects.
+   */
+  async raiseIfNew(node: VersionedNode, read: () => Promise<unknown>): Promise<void> {
+    if (!beganWithLatest(this.#own)) return;
+    await read()
+      .then(() => this.#tryToRaise(node))
+      .catch(() => undefined);
   }
 
   close(): void {
@@ -323,13 +338,20 @@ export class MachineVersions {
 
   /** Makes one attempt. Returns true if no further attempts are needed. */
   async #tryToRaise(node: VersionedNode): Promise<boolean> {
-    const { supported, delayMs } = this.#options;
+    const { supported, delayMs, startsAtLatest } = this.#options;
     const { id, leaderId, machineVersion } = node.status();
     if (machineVersion >= supported) return true;
-    if (leaderId !== id || this.#own.forMs < delayMs) return false;
+    const mayBeNew = startsAtLatest && this.#foundedWith === null;
+    if (leaderId !== id || (this.#own.forMs < delayMs && !mayBeNew)) return false;
     const members = await this.#supportersOf(node);
     const version = Math.min(...members.map((member) => member.supported));
-    if (version > machineVersion && members.every(({ forMs, isHeld }) => forMs >= delayMs && !isHeld))
+    // As in `followBuilds`, the members that have joined a new cluster do not delay it.
+    const founders = members.filter(({ foundedWith }) => foundedWith !== null);
+    const isNew = startsAtLatest && founders.length > 0 && founders.every(beganWithLatest);
+    if (
+      version > machineVersion &&
+      members.every(({ forMs, isHeld }) => (isNew || forMs >= delayMs) && !isHeld)
+    )
       await this.#append(node, version, members);
     return false;
   }

@@ -14,7 +14,10 @@ import { replaceFileSync } from '../../system/replace-file.ts';
 
 interface VersionRecord {
   readonly supported: number;
-  /** Unix time in milliseconds. */
+  /**
+   * The Unix time, in milliseconds, since which this server has supported that machine version. 0 if it
+   * founded a cluster that starts at that version, as for `clusterSinceMs`.
+   */
   readonly sinceMs: number;
   readonly isHeld: boolean;
   readonly clusterVersion: number;
@@ -68,9 +71,9 @@ export class VersionFile {
    * supported each version, so that restarts do not reset the upgrade delay. The delay starts now if the file
    * is missing or unusable, and for the cluster version also after a rollback that `startCount` shows. Throws
    * StorageFailedError if the write fails at a founder's first start, because a later start no longer knows
-   * that it is a founder.
+   * that it is a founder. With `startsAtLatest`, a founder has no delay for the machine version either.
    */
-  noteStart(supported: number): StartRecord {
+  noteStart(supported: number, startsAtLatest = false): StartRecord {
     const nowMs = this.#environment.clock.unixMs();
     const known = this.#read();
     const { startCount } = this.#disk;
@@ -78,8 +81,10 @@ export class VersionFile {
       known !== null && known.clusterVersion >= LATEST_CLUSTER_VERSION && startCount <= known.startCount + 1
         ? known
         : { clusterVersion: LATEST_CLUSTER_VERSION, clusterSinceMs: this.#isFounder ? 0 : nowMs };
-    const machine =
-      known !== null && known.supported >= supported ? known : { supported, sinceMs: nowMs, isHeld: false };
+    const sinceMs = this.#isFounder && startsAtLatest ? 0 : nowMs;
+    // A restore marks its directory as a founder's, but an application that opens it keeps its own delay.
+    const isKnown = known !== null && known.supported >= supported && (startsAtLatest || known.sinceMs !== 0);
+    const machine = isKnown ? known : { supported, sinceMs, isHeld: false };
     const foundedWith = known?.foundedWith ?? (this.#isFounder ? LATEST_CLUSTER_VERSION : 1);
     this.#record = { ...machine, clusterVersion, clusterSinceMs, foundedWith, startCount };
     try {

@@ -28,7 +28,10 @@ export interface SupportedVersion {
    * below 5. Null if it joined later. Builds up to cluster version 5 omit it.
    */
   readonly foundedWith?: number | null;
-  /** For how many milliseconds the server has supported its highest machine version. */
+  /**
+   * For how many milliseconds the server has supported its highest machine version. See also
+   * `beganWithLatest`.
+   */
   readonly forMs: number;
   /** The version of raftchart. Null if it is unknown. */
   readonly build: string | null;
@@ -63,6 +66,9 @@ export async function supportedVersionOf(response: Promise<Uint8Array>): Promise
 
 /** A founder reports `latestForMs` as the time since 1970. No other server can report more than 30 years. */
 const FOUNDER_FOR_MS = 1e12;
+
+/** Whether the member has founded a cluster that starts at its highest machine version. */
+export const beganWithLatest = ({ forMs }: SupportedVersion): boolean => forMs > FOUNDER_FOR_MS;
 
 /**
  * `foundedWith`, which is inferred for the builds that omit it. Null if the member has joined later, does not

@@ -49,11 +49,12 @@ interface UpgradeFlags extends ClientFlags {
 export function upgradeCommand(): Command {
   return withClientFlags(new Command('upgrade'), 'a user with the role root, if the cluster has users')
     .description(
-      'Show the cluster version, the binary of each server, and what the next version needs. The version is raised one ' +
-        'day after the last server was upgraded. After that, servers cannot be downgraded.',
+      'Show the store version, the binary of each server, and what the next version needs. A new cluster ' +
+        'starts at the latest store version. An upgraded one moves to it, and to the latest cluster ' +
+        'version, a day after its last server was upgraded. After that, servers cannot be downgraded.',
     )
-    .addOption(new Option('--now', 'raise the cluster version now').conflicts('hold'))
-    .option('--hold', 'do not raise it until --now is given or the first user is added')
+    .addOption(new Option('--now', 'raise the store version and the cluster version now').conflicts('hold'))
+    .option('--hold', 'do not raise them until --now is given or the first user is added')
     .option('--timeout <seconds>', 'request timeout per server', seconds, 10)
     .exitOverride()
     .action(async ({ now, hold, timeout, ...flags }: UpgradeFlags) => {

@@ -133,7 +133,9 @@ it('a server of commit 81d82b8, or one that is down, is named in the error', asy
   await old.read(new Uint8Array(1));
 
   const refusals = [one, other].map(({ requireVersion }) =>
-    expect(requireVersion(2)).rejects.toThrow(/^\[failed_precondition\] .* replace the binary of n3/),
+    expect(requireVersion(2)).rejects.toThrow(
+      /^\[failed_precondition\] .* store version 2, .* replace the binary of n3/,
+    ),
   );
 
   await Promise.all(refusals);

@@ -47,16 +47,16 @@ it('raftchart upgrade shows the version, puts the next one on hold, and raises i
   const cluster = await OpenedNodes.prepare(['n1']);
   const endpoint = await serve(cluster);
 
-  expect(await run('--endpoints', endpoint)).toMatch(
-    /^Version 1 is in use.*n1 +\d\S+ +version 2.*Version 2 is possible: it begins in 23 h 59 min/s,
-  );
+  const shown = await run('--endpoints', endpoint);
+  expect(shown).toMatch(/^Store version 1 is in use.*n1 +\d\S+ +store version 2/s);
+  expect(shown).toContain('Store version 2 is possible: it begins in 23 h 59 min');
   expect(await run('--endpoints', endpoint)).toContain(` ${packageVersion()} `);
   expect(await run('--endpoints', endpoint, '--hold')).toContain('n1 holds it back until');
   await Promise.all([...cluster.opened].map((node) => node.stop()));
   const again = await serve(cluster);
   expect(await run('--endpoints', again)).toContain('n1 holds it back until');
   expect(await run('--endpoints', again, '--now')).toMatch(
-    /^Version 2 is in use.*No later version is known/s,
+    /^Store version 2 is in use.*No later version is known/s,
   );
   const changes = [
     ['user/add', { name: 'root', password: 'secret' }],
@@ -66,7 +66,9 @@ it('raftchart upgrade shows the version, puts the next one on hold, and raises i
   ] as const;
   for (const [path, change] of changes) await post(`http://${again}/v3/auth/${path}`, change);
   await expect(run('--endpoints', again, '--hold')).rejects.toThrow('etcdserver: user name is empty');
-  expect(await run('--endpoints', again, '--hold', '--user', 'root:secret')).toContain('Version 2 is in use');
+  expect(await run('--endpoints', again, '--hold', '--user', 'root:secret')).toContain(
+    'Store version 2 is in use',
+  );
   const metrics = await (await fetch(`http://${again}/metrics`)).text();
   expect(metrics).toContain('\nraftchart_cluster_version 2\n');
   expect(metrics).toContain('\nraftchart_supported_version{bound="last"} 4\n');
@@ -102,7 +104,7 @@ const lastLine = (...members: readonly Partial<Report['members'][number]>[]) => 
 
 it('the next version names the servers that must be upgraded first', () => {
   expect(lastLine({}, { supported: 1, build: null }, { supported: 0, build: null })).toBe(
-    'For version 2, replace the binary of n2, and start n3.',
+    'For store version 2, replace the binary of n2, and start n3.',
   );
   expect(lastLine({}, { forMs: DAY_MS / 2 })).toContain('it begins in 12 h 0 min, or with');
 });

@@ -36,7 +36,7 @@ const columns: readonly Column[] = [
   { title: 'ENDPOINT', text: ({ endpoint }) => endpoint ?? '-' },
   { title: 'STATE', text: ({ own }) => own?.state ?? '' },
   { title: 'RAFTCHART', text: ({ own }) => own?.build ?? '' },
-  { title: 'VERSION', text: ({ own }) => own?.version?.toString() ?? '' },
+  { title: 'STORE VERSION', text: ({ own }) => own?.version?.toString() ?? '' },
 ];
 
 /** Returns the lines without line breaks. */

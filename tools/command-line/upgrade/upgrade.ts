@@ -1,4 +1,4 @@
-/** `raftchart upgrade`: shows the cluster version, and raises it or holds it back. */
+/** `raftchart upgrade`: shows the store version, and raises it or holds it back, with the cluster version. */
 
 import { z } from 'zod';
 import { visibleText } from '../../../runtime/base/visible-text.ts';
@@ -40,7 +40,7 @@ export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<
   const client = new ClusterClient(settings);
   const body = order === null ? undefined : { order };
   const response = await tryEndpoints(
-    `${order ?? 'show'} the version of the cluster`,
+    `${order ?? 'show'} the store version`,
     settings,
     async (endpoint, signal) => reportSchema.parse(await client.json(endpoint, '/upgrade', { body, signal })),
   );
@@ -51,7 +51,7 @@ export function linesOf(report: Report): readonly string[] {
   const { version, members } = report;
   const table = columns(['MEMBER', 'RAFTCHART', 'SUPPORTS'], members.map(rowOf));
   return [
-    `Version ${version} is in use.`,
+    `Store version ${version} is in use.`,
     '',
     ...table.map((line) => line.trimEnd()),
     '',
@@ -61,7 +61,7 @@ export function linesOf(report: Report): readonly string[] {
 
 function nextLines(report: Report): readonly string[] {
   const { version, supported, delayMs, members, clusterVersion = 0, latestClusterVersion = 0 } = report;
-  const lines = version < supported ? [nextText('Version', supported, delayMs, members)] : [];
+  const lines = version < supported ? [nextText('Store version', supported, delayMs, members)] : [];
   const builds = members.map((each) => ({
     ...each,
     supported: each.supported && (each.latestClusterVersion ?? 1),
@@ -73,7 +73,7 @@ function nextLines(report: Report): readonly string[] {
 }
 
 const rowOf = ({ id, supported, build }: Member): readonly string[] =>
-  supported === 0 ? [id, 'no answer', ''] : [id, build ?? 'earlier', `version ${supported}`];
+  supported === 0 ? [id, 'no answer', ''] : [id, build ?? 'earlier', `store version ${supported}`];
 
 function nextText(kind: string, next: number, delayMs: number, members: readonly Member[]): string {
   const namesOf = (some: readonly Member[]) => some.map(({ id }) => id).join(', ');

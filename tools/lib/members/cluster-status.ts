@@ -48,7 +48,7 @@ export interface ServerStatus {
   readonly diskIsFull: boolean | null;
   /** The raftchart version of its binary. */
   readonly build: string | null;
-  /** The cluster version that it uses. */
+  /** The store version that it uses. */
   readonly version: number | null;
 }
 

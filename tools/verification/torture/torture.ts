@@ -322,7 +322,7 @@ class ServersTest implements TortureTest<unknown> {
     await this.#expectProgress();
   }
 
-  /** Raises the cluster version, after which servers of the older version are rejected. */
+  /** Raises the store version and the cluster version, after which older servers are rejected. */
   async #raiseVersion(): Promise<void> {
     this.#options.printProgress('Raising the version of the cluster.');
     const [first = ''] = this.#cluster.endpoints;

@@ -200,9 +200,9 @@ export class MachineVersions {
   /**
    * Raises the version now; it may be called on any server. Resolves once this server has applied the change.
    * Rejects with UnsupportedVersionError if a member does not support the version or is unreachable, and with
-   * RequestTimeoutError if there is no leader.
+   * RequestTimeoutError if there is no leader. `name` is what these errors call the version.
    */
-  async require(version: number): Promise<void> {
+  async require(version: number, name?: string): Promise<void> {
     const { clock } = this.#options;
     let lacking: readonly MemberVersion[] = [];
     for (const deadlineMs = clock.nowMs() + REQUIRE_TIMEOUT_MS; clock.nowMs() < deadlineMs; ) {
@@ -214,9 +214,9 @@ export class MachineVersions {
       if (lacking.length === 0) await this.#raiseOnLeader(node, version);
       await new Promise<void>((resolve) => clock.startTimer(REQUIRE_RETRY_MS, resolve));
     }
-    if (lacking.length > 0) throw new UnsupportedVersionError(version, lacking);
+    if (lacking.length > 0) throw new UnsupportedVersionError(name ?? version, lacking);
     throw new RequestTimeoutError(
-      `Cannot confirm that version ${version} is in use: no leader has raised it within ` +
+      `Cannot confirm that ${name ?? `version ${version}`} is in use: no leader has raised it within ` +
         `${REQUIRE_TIMEOUT_MS} ms. Try again.`,
       'unknown',
     );

@@ -108,7 +108,7 @@ it('the commands use the variables, and flags take precedence', async () => {
   const raftchart = (words: string) => run([COMMAND_LINE, ...words.split(' '), '--timeout=100'], variables);
 
   expect(await raftchart('top --once')).toMatch(/^0: cluster .* leads/);
-  expect(await raftchart('upgrade --hold')).toMatch(/^0: Version \d+ is in use/);
+  expect(await raftchart('upgrade --hold')).toMatch(/^0: Store version \d+ is in use/);
   expect(await raftchart('top --once --password old')).toMatch(
     /^1: .*Cannot show the cluster: .*check the password/,
   );

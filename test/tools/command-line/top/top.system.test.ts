@@ -108,7 +108,7 @@ describe('the table', () => {
     expect(tableOf(status, { width: 200, colours: false })).toEqual([
       'cluster c1: term 5, n1 leads, 3 members, 1 does not answer',
       '',
-      'MEMBER  ROLE      TERM  LOG         COMMIT  APPLIED  LAG  PROGRESS        NEXT  MATCH    IN FLIGHT  ENDPOINT        STATE                       RAFTCHART  VERSION',
+      'MEMBER  ROLE      TERM  LOG         COMMIT  APPLIED  LAG  PROGRESS        NEXT  MATCH    IN FLIGHT  ENDPOINT        STATE                       RAFTCHART  STORE VERSION',
       'n1      leader       5  1..1210       1204     1203                                                 http://h1:2379  leader.supported.heartbeat',
       'n2      follower     5  1000..1204    1204     1203    6  replicate.free  1211   1204  3 (4.0 KiB)  http://h2:2379  follower.hearing',
       'n3      silent       -  -                -        -  106  probe.paused    1105   1104            0  http://h3:2379',
@@ -117,7 +117,7 @@ describe('the table', () => {
     ]);
   });
 
-  it('has the binary version and the cluster version of each member', async () => {
+  it('has the binary version and the store version of each member', async () => {
     const versions = ['raftchart_build_info{version="0.2.0"} 1', 'raftchart_cluster_version 2'];
     const watched = new Watched([at(1)]);
     const metrics = metricsOf('follower.hearing', [1, 900], versions);

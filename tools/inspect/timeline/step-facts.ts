@@ -85,6 +85,8 @@ function requestsIn(event: TracedEvent): readonly ArrivedRequest[] {
         text: 'read',
       }));
     case 'ReconfigurationRequested':
+      // The leader asks for a new version itself, as every new cluster of `raftchart serve` does.
+      if (event.version !== undefined) return none;
       return [
         {
           token,

@@ -15,15 +15,23 @@ const MAX_CERTIFICATES = 12;
  * the verified chain. Returns null if none of them is trusted, because a part of the chain is then unknown.
  */
 export function signersOf(socket: TLSSocket, trusted: readonly X509Certificate[]): X509Certificate[] | null {
+  const linked = linkedByName(socket);
+  // OpenSSL takes the same issuers as Node, except that it passes over an expired one.
+  const expiredAt = linked.findIndex((link) => !isCurrent(link));
+  const chosen = expiredAt < 0 ? linked : linked.slice(0, expiredAt);
   // Only the second list is complete, whatever the order. But Node 20 and 24 leak the memory of its CAs.
-  return signersAmong(linkedByName(socket), trusted) ?? signersAmong(allSent(socket), trusted);
+  return signersAmong(chosen, trusted) ?? signersAmong(allSent(socket), trusted);
 }
 
 function signersAmong([remote, ...sent]: X509Certificate[], trusted: readonly X509Certificate[]) {
-  // Like OpenSSL, pass over an expired CA. Otherwise it could stand in for its revoked successor.
-  const candidates = [...trusted, ...sent].filter(isCurrent);
+  // Down from the trusted CAs first. Anybody can make a certificate with a CA's name and key, or with a key
+  // whose signatures take long to check.
+  const proven = new Set(trusted.filter(isCurrent));
+  const sentCas = sent.filter((one) => one.ca && isCurrent(one));
+  for (const ca of proven)
+    for (const one of sentCas) if (!proven.has(one) && hasSigned(ca, one)) proven.add(one);
   const found = new Set(remote && [remote]);
-  for (const link of found) for (const ca of candidates) if (hasSigned(ca, link)) found.add(ca);
+  for (const link of found) for (const ca of proven) if (!found.has(ca) && hasSigned(ca, link)) found.add(ca);
   const signers = [...found];
   return signers.some(({ raw }) => trusted.some((ca) => ca.raw.equals(raw))) ? signers : null;
 }

@@ -8,6 +8,7 @@ import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { isShortage } from '../../raft/storage/storage-errors.ts';
 import { decodeAs, encodingOf } from '../text-files/decode-text.ts';
 import { asPem } from './certificate.ts';
+import { isCurrent } from './certificate-chain.ts';
 import { type RevocationList, revocationListsIn } from './revocation-list.ts';
 import type { TlsFiles } from './tls-options.ts';
 
@@ -49,15 +50,33 @@ export function reloadingAuthority(path: string | undefined, onProblem: (message
 export function readTrustedAuthority(path: string) {
   const ca = readPem(path, 'trusted authority');
   const blocks = certificateBlocks(ca);
-  const certificates = (blocks.length === 0 ? [ca.text] : blocks).map((block) => certificateIn(ca, block));
+  const all = (blocks.length === 0 ? [ca.text] : blocks).map((block) => certificateIn(ca, block));
+  // If two roots have signed each other's keys, Node would follow their issuers forever.
+  const crossSigned = all.filter((one) => all.some((root) => isCrossSignedCopy(one, root)));
+  const certificates = all.filter((one) => !crossSigned.includes(one));
+  const text = crossSigned.reduce(
+    (rest, one) => rest.replace(defined(blocks[all.indexOf(one)]), ''),
+    ca.text,
+  );
   const intermediates = certificates.filter(({ issuer, subject }) => issuer !== subject);
   // OpenSSL keeps the first copy of a certificate. Other TLS libraries skip the form that they do not know.
-  const pem = [...intermediates.map(asTrustAnchor), ca.text].join('');
+  const pem = [...intermediates.map(asTrustAnchor), text].join('');
+  // Only OpenSSL knows the trust settings of these, so they only complete a chain that it has verified.
+  const withSettings = ca.text.match(/^-----BEGIN TRUSTED CERTIFICATE-----[^-]+-----END [^-]+-----/gm) ?? [];
+  const authorities = [...certificates, ...withSettings.map((block) => certificateIn(ca, block))];
   const sameNameCas = certificates.filter((one) =>
     certificates.some((other) => other.subject === one.subject && !other.raw.equals(one.raw)),
   );
-  return { ca: pem, authorities: certificates, ...(sameNameCas.length > 0 && { sameNameCas }) };
+  return { ca: pem, authorities, ...(sameNameCas.length > 0 && { sameNameCas }) };
 }
+
+/** Such a copy adds no trust to its root. */
+const isCrossSignedCopy = (one: X509Certificate, root: X509Certificate) =>
+  one.subject === root.subject &&
+  one.issuer !== one.subject &&
+  root.issuer === root.subject &&
+  isCurrent(root) &&
+  one.publicKey.equals(root.publicKey);
 
 /** OpenSSL's X509_CERT_AUX in DER: the certificate is trusted for serverAuth and for clientAuth. */
 const TRUSTED_USES = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');

@@ -1,7 +1,7 @@
 /** The checks of a remote certificate beyond its signature by a trusted CA. */
 
 import type { X509Certificate } from 'node:crypto';
-import type { TLSSocket } from 'node:tls';
+import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { fromDer, hasSigned, signersOf } from './certificate-chain.ts';
 import type { Certificates } from './certificate-files.ts';
 import { isRevoked } from './revocation-list.ts';
@@ -23,7 +23,7 @@ export function checkRemoteCertificate(
   certificates: Certificates,
 ): TlsFailure | null {
   const remote = socket.getPeerCertificate();
-  const revocation = checkRevocation(socket, certificates);
+  const revocation = checkRevocation(socket, remote, certificates);
   if (revocation !== null) return revocation;
   const name = remote.subject?.CN;
   if (allowedCommonNames !== undefined && ![...allowedCommonNames].some((allowed) => allowed === name)) {
@@ -35,15 +35,17 @@ export function checkRemoteCertificate(
   return null;
 }
 
-function checkRevocation(socket: TLSSocket, { revoked, authorities = [] }: Certificates): TlsFailure | null {
+function checkRevocation(socket: TLSSocket, remote: PeerCertificate, certificates: Certificates) {
+  const { revoked, authorities = [] } = certificates;
   if (revoked === undefined) return null;
+  if (isRevoked(revoked, serialNumberOf(remote), remote.raw)) return REVOKED;
   const chain = signersOf(socket, authorities);
   if (chain === null) return UNKNOWN_CHAIN;
   // A root is left out: it often has the serial number 1, like the first certificate that it has issued.
-  const isListed = (link: X509Certificate, at: number) =>
-    isRevoked(revoked, serialNumberOf(link), link.raw) && (at === 0 || !hasSigned(link, link));
+  const isListed = (link: X509Certificate) =>
+    isRevoked(revoked, serialNumberOf(link), link.raw) && !hasSigned(link, link);
   return chain.some(isListed) ? REVOKED : null;
 }
 
-const serialNumberOf = ({ serialNumber }: X509Certificate) =>
+const serialNumberOf = ({ serialNumber }: { readonly serialNumber: string }) =>
   serialNumber.startsWith('-') ? -BigInt(`0x${serialNumber.slice(1)}`) : BigInt(`0x${serialNumber}`);

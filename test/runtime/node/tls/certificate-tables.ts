@@ -1,5 +1,6 @@
 /** Certificates and chains that a remote end may present, and who is admitted with them. */
 
+import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import type { SecureContextOptions } from 'node:tls';
 import { asPem } from '../../../../runtime/node/tls/certificate.ts';
@@ -40,9 +41,16 @@ function chains(): CertificateTable {
   const [ann, bob, eve] = [issue('ann', lower), issue('bob', lost), issue('eve', belowLost)];
   const [dismissed, alone, dismissedAlone] = [issue('dismissed', root), issue('alone'), issue('gone')];
   const foreign = issueCa('foreign');
+  // Bob also has a valid certificate. With its key he signs a copy of his CA, to which an expired one leads.
+  const other = issue('other', root);
+  const copy = reissued(lost, other);
+  const issuerSerial = extension('551d23', `300b8209${new X509Certificate(copy.cert).serialNumber}`);
+  const pointer = issue('lost', issueCa('lost'), { ...EXPIRED, extensions: [issuerSerial] });
+  const decoys = [pointer, lost, copy, other, foreign];
+  const [east, west] = [issueCa('east'), issueCa('west')];
   return {
     name: 'chains',
-    trusted: [root, anchor, alone, dismissedAlone],
+    trusted: [reissued(east, west), reissued(west, east), east, west, root, anchor, alone, dismissedAlone],
     revoked: [
       ['root', lost],
       ['root', dismissed],
@@ -51,6 +59,7 @@ function chains(): CertificateTable {
     rows: [
       ['from the root', 'both', issue('ann', root)],
       ['from a trusted intermediate CA, which is not sent', 'both', issue('ann', anchor)],
+      ['from one of two roots that have signed each other', 'both', issue('ann', east)],
       ['self-signed and trusted', 'both', alone],
       ['a chain in order', 'both', ann, lower, upper],
       ['a chain with its root', 'both', ann, lower, upper, root],
@@ -78,6 +87,7 @@ function chains(): CertificateTable {
       ['a revoked CA behind an expired copy', 'neither', bob, reissued(lost, root, EXPIRED), lost],
       ['a revoked CA behind a forged copy', 'neither', bob, reissued(lost, issueCa('root'), EXPIRED), lost],
       ['a revoked CA behind an expired namesake', 'neither', bob, issueCa('lost', undefined, EXPIRED), lost],
+      ['a revoked CA behind a copy from an issuer that is no CA', 'neither', bob, ...decoys],
       ['a revoked CA behind twelve others', 'neither', eve, ...Array(12).fill(foreign), lost, belowLost],
       ['a valid chain, and a revoked certificate beside it', 'only raftchart', ann, lower, upper, dismissed],
     ],

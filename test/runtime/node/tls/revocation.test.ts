@@ -101,3 +101,13 @@ it('revocation holds for the verified chain, whatever else a client sends, and i
 
   expect(await admittedBy(port, CHAINS, 'TLSv1.3')).toEqual(expectedOf('raftchart', CHAINS));
 });
+
+it("a CA with OpenSSL's trust settings completes a chain", async () => {
+  const files = filesFor(CHAINS);
+  const ca = makeAuthority('with settings');
+  writeFileSync(files.trustedCaFile, ca.cert.replaceAll('CERTIFICATE', 'TRUSTED CERTIFICATE'), {
+    flag: 'a',
+  });
+
+  expect(await (await PORTS[0].open(files)).admits(certificateFrom(ca))).toBe(true);
+});

@@ -37,15 +37,6 @@ export function unlinkFile(path: string, unlink: () => void): void {
   }
 }
 
-/** Like `unlinkFile`, for a path that may be on a remote disk. Resolves when the blocks are freed. */
-export async function unlinkBackup(path: string, unlink: () => Promise<void>): Promise<void> {
-  const volume = await fs.promises.statfs(path).catch(() => undefined);
-  const file = LOCAL_FILE_SYSTEMS.has(volume?.type ?? 0) ? hold(path) : undefined;
-  if (file === undefined) return unlink();
-  await unlink().finally(() => closeFile(file));
-  await queue;
-}
-
 /**
  * Opens a large file, so that it outlives its name. Only on local Linux volumes: on NFS, FUSE and Windows, an
  * open file keeps a name, and its directory could not be removed.

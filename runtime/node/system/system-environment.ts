@@ -5,18 +5,13 @@ import * as backupFiles from 'node:fs/promises';
 import { timedFileSystem } from './disk-syncs.ts';
 import type { Environment } from './environment.ts';
 import { nodeFileSystem } from './file-system.ts';
-import { unlinkBackup } from './large-files.ts';
 import { DirectoryLock } from './lock/directory-lock.ts';
 import { systemClientEnvironment } from './system-client-environment.ts';
 
 export const systemEnvironment: Environment = {
   ...systemClientEnvironment,
   files: { ...timedFileSystem(nodeFileSystem), exists: (path) => existsSync(path) },
-  backupFiles: {
-    ...backupFiles,
-    rename: (from, to) => unlinkBackup(to, () => backupFiles.rename(from, to)),
-    rm: (path, options) => unlinkBackup(path, () => backupFiles.rm(path, options)),
-  },
+  backupFiles,
   lockDirectory: DirectoryLock.acquire,
   printError: (line) => console.error(line),
 };

@@ -9,7 +9,6 @@ import { valueFilesIn } from '../../../../runtime/node/storage/value-files.ts';
 import { nodeFileSystem as files } from '../../../../runtime/node/system/file-system.ts';
 import { whenFreed } from '../../../../runtime/node/system/large-files.ts';
 import { optionalKoffi } from '../../../../runtime/node/system/optional-koffi.ts';
-import { systemEnvironment } from '../../../../runtime/node/system/system-environment.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { entries, mark, saving, starting, takeSnapshot, vote, voting } from '../storage/entries.ts';
 import { storageIn } from '../storage/storage-directory.ts';
@@ -163,16 +162,6 @@ describe.skipIf(!hasLeases)('freeing the blocks of files', () => {
     files.remove(join(directory, 'old'));
 
     expect(await files.write(file, Buffer.alloc(5), 0)).toBe(5);
-  });
-
-  it('frees a replaced backup and a discarded one in steps', async () => {
-    const { backupFiles } = systemEnvironment;
-    const path = fileOf(10);
-
-    await backupFiles.rename(fileOf(11, `${path}.part`), path);
-    await backupFiles.rm(path, { force: true });
-
-    expect(calls).toEqual(['truncate to 2', 'close', 'truncate to 3', 'close']);
   });
 
   it('has freed an incomplete snapshot before the storage recovers its log', async () => {

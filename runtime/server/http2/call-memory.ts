@@ -4,8 +4,10 @@ import { ByteBudget } from './byte-budget.ts';
 import type { ConnectionLimits, ReachedLimit } from './connection-limits.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 
-/** Every call is charged this much. It covers a small response, which therefore never waits for memory. */
-export const CALL_BYTES = 8 * 1024;
+/** Every call is charged this much, and its handler adds what it needs. */
+export const CALL_BYTES = 2 * 1024;
+/** A smaller result never waits. The limit on requests in progress bounds their sum. */
+const SMALL_RESULT_BYTES = 8 * 1024;
 
 export class ConnectionMemory {
   readonly requests: ByteBudget;
@@ -46,6 +48,7 @@ export abstract class CallMemory {
   /** What the call has taken of its connection's `results`, and of the budget's `responses`. */
   #resultBytes = 0;
   #sharedBytes = 0;
+  #eventBytes = 0;
   #awaited: ByteBudget | undefined;
   #isClosed = false;
 
@@ -54,8 +57,8 @@ export abstract class CallMemory {
     this.#isStream = isStream;
   }
 
-  /** Ends the call, because there is no memory for it. */
-  protected abstract cancel(): void;
+  /** Ends the call, because there is no memory for it. Unless it `hasRun`, it is safe to retry. */
+  protected abstract cancel(hasRun: boolean): void;
 
   get closed(): boolean {
     return this.#isClosed;
@@ -74,19 +77,19 @@ export abstract class CallMemory {
   }
 
   /** Like `charge`, but returns false and cancels the call if there is no room. */
-  hold(bytes: number): boolean {
+  hold(bytes: number, hasRun = false): boolean {
     const { hasRoom } = this;
     if (hasRoom) this.charge(bytes);
-    else this.cancel();
+    else this.cancel(hasRun);
     return hasRoom;
   }
 
   /** Charges a result to the call until it ends. Returns false if there is no room for it now. */
   holdResult(bytes: number): boolean {
-    if ((bytes <= CALL_BYTES && this.#resultBytes === 0) || this.#isClosed) return true;
+    if ((bytes <= SMALL_RESULT_BYTES && this.#resultBytes === 0) || this.#isClosed) return true;
     const { results, budget } = this.#connection;
     // A result may have grown while its call waited. Under steady writes it would otherwise never be sent.
-    if (!(results.admits(bytes) && budget.responses.admits(bytes)) && bytes > 2 * this.#resultBytes)
+    if (!(results.admits(bytes) && budget.admitsResponse(bytes)) && bytes > 2 * this.#resultBytes)
       return false;
     this.#reserve(bytes, bytes);
     return true;
@@ -98,22 +101,35 @@ export abstract class CallMemory {
    */
   untilRoom(bytes: number): Promise<void> {
     const { results, budget } = this.#connection;
-    const when = (awaited: ByteBudget, limit: ReachedLimit, next: () => void) =>
-      awaited.admits(bytes) || this.#isClosed ? next() : this.wait(awaited, limit, next);
     return new Promise((resolve) => {
-      this.#reserve(0, 0);
-      if (this.holdResult(bytes)) return resolve();
-      when(results, 'resultBytes', () => {
+      const takeShared = () => resolve(this.#reserve(bytes, bytes));
+      const takeOwn = () => {
         this.#reserve(bytes, 0);
-        when(budget.responses, 'responses', () => resolve(this.#reserve(bytes, bytes)));
-      });
+        if (this.#isClosed || budget.admitsResponse(bytes)) takeShared();
+        else this.wait(budget.responses, 'responses', takeShared);
+      };
+      this.#reserve(0, 0);
+      if (this.holdResult(bytes)) resolve();
+      else if (results.admits(bytes)) takeOwn();
+      else this.wait(results, 'resultBytes', takeOwn);
     });
   }
 
-  /** Returns true if the connection has too many unread events. It then calls `resume` when there is room. */
+  /** Charges the watch events that are being sent, in place of the previous ones. */
+  holdEvents(bytes: number): void {
+    const moreBytes = (this.#isClosed ? 0 : bytes) - this.#eventBytes;
+    this.#eventBytes += moreBytes;
+    if (moreBytes !== 0) this.#connection.events.add(moreBytes);
+  }
+
+  /** Returns true if there are too many unread events. It then calls `resume` when there is room. */
   defersEvents(resume: () => void): boolean {
-    if (!this.#connection.events.isSpent || this.#isClosed) return false;
-    this.wait(this.#connection.events, 'eventBytes', resume);
+    const { events, budget } = this.#connection;
+    if (this.#isClosed) return false;
+    if (events.isSpent) this.wait(events, 'eventBytes', resume);
+    // Each connection may have some events in flight, but thousands of them may not.
+    else if (!budget.admitsResponse(0)) this.wait(budget.responses, 'responses', resume);
+    else return false;
     return true;
   }
 
@@ -129,9 +145,11 @@ export abstract class CallMemory {
     this.#isClosed = true;
     this.#awaited?.wake(this);
     if (this.#resultBytes > 0) this.#reserve(0, 0);
+    this.holdEvents(0);
   }
 
-  #reserve(resultBytes: number, sharedBytes: number): void {
+  #reserve(resultBytes: number, ofShared: number): void {
+    const sharedBytes = this.#connection.budget.countedBytes(ofShared);
     const moreResultBytes = resultBytes - this.#resultBytes;
     const moreSharedBytes = sharedBytes - this.#sharedBytes;
     this.#resultBytes = resultBytes;

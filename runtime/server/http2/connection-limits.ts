@@ -65,7 +65,7 @@ export const LIMIT_WARNINGS = {
     'memory for open streams and requests, which all connections share, so further ones are refused. ' +
     `Let clients close the watches that they do not need, or ${LARGER_HEAP}`,
   responses:
-    'memory for responses, which all connections share, so large reads wait. ' +
+    'memory for responses, which all connections share, so large reads or events wait. ' +
     `Let clients read in pages, or ${LARGER_HEAP}`,
 };
 export type ReachedLimit = keyof typeof LIMIT_WARNINGS;

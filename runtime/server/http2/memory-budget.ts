@@ -25,6 +25,16 @@ export class MemoryBudget {
     this.responses = new ByteBudget(this.#halfBytes);
   }
 
+  /** What a result counts in `responses`. A huge one must not use up all, or one slow reader stops the rest. */
+  countedBytes(resultBytes: number): number {
+    return Math.min(resultBytes, this.#halfBytes / 4);
+  }
+
+  /** Ordinary lists go on beside slow readers, until twice the budget is in use. */
+  admitsResponse(bytes: number): boolean {
+    return this.responses.admits(bytes, RESERVE);
+  }
+
   /**
    * Whether a connection whose calls of one kind hold `heldBytes` may take more. Streams may never give their
    * memory back, so they leave two reserves to short calls. Of each kind, heavy connections leave one to

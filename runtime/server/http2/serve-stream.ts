@@ -7,8 +7,8 @@ import { encodeHeaders, type HeaderValue } from './hpack/header-encoder.ts';
 import type { ServerStream, StreamReceiver } from './server-stream.ts';
 
 const CONTINUE = encodeHeaders({ ':status': 100 });
-/** The measured memory of a handler's objects for one idle watch stream. */
-export const HANDLER_BYTES = 40 * 1024;
+/** The memory of a handler's objects, as measured for an idle watch stream, and of a small response. */
+export const HANDLER_BYTES = 46 * 1024;
 
 /**
  * @param received Body chunks that another receiver has already read and returned to the flow-control window.

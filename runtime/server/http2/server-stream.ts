@@ -113,7 +113,7 @@ export class ServerStream extends CallMemory {
     if (this.mayPause) this.#owner.memory.events.add(bytes.length);
     if (!this.#owner.sender.countWaiting(bytes.length)) {
       this.#owner.memory.onLimit('waitingResponseBytes');
-      this.cancel();
+      this.cancel(true);
     } else if (this.#chunks.length === 1) this.#owner.sender.sendData(this);
   }
 
@@ -141,8 +141,8 @@ export class ServerStream extends CallMemory {
     this.#close(code);
   }
 
-  protected cancel(): void {
-    this.close(ErrorCode.enhanceYourCalm);
+  protected cancel(hasRun: boolean): void {
+    this.close(hasRun ? ErrorCode.enhanceYourCalm : ErrorCode.refusedStream);
   }
 
   /** Returns a consumed body chunk to the flow-control windows. */

@@ -12,6 +12,8 @@ export class StreamTable {
   readonly #open = new Map<number, ServerStream>();
   /** Streams that this server has closed before their request was complete. Their frames are ignored. */
   readonly #cutOff = new Set<number>();
+  /** The highest id that `#cutOff` has forgotten. Frames of all closed streams up to it are ignored too. */
+  #lastForgottenId = 0;
   /** Ranges of ids that the client has skipped, which implicitly closes those streams. */
   readonly #skipped: { readonly first: number; readonly end: number }[] = [];
   /** The lowest id that the client may use next. */
@@ -53,14 +55,16 @@ export class StreamTable {
   }
 
   isCutOff(id: number): boolean {
-    return this.#cutOff.has(id);
+    return this.#cutOff.has(id) || id <= this.#lastForgottenId;
   }
 
   /** Call it when the server resets a stream whose request is not complete. */
   cutOff(id: number): void {
     this.#cutOff.add(id);
     if (this.#cutOff.size <= MAX_CUT_OFF) return;
-    for (const oldest of this.#cutOff) return void this.#cutOff.delete(oldest);
+    const [oldest = 0] = this.#cutOff;
+    this.#cutOff.delete(oldest);
+    this.#lastForgottenId = Math.max(this.#lastForgottenId, oldest);
   }
 
   remove(id: number): void {

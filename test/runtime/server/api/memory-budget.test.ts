@@ -71,7 +71,7 @@ it('clients that leak streams are refused, which is logged, and every client is 
   const ofSecond = await countUntilRefused(() => opensWatch(second));
 
   // Three quarters of 13/16 of the budget, and then of the rest, at 9 KiB for each stream.
-  expect([ofFirst, ofSecond].map((count) => Math.round(count / 10) * 10)).toEqual([280, 70]);
+  expect([ofFirst, ofSecond].map((count) => Math.round(count / 10) * 10)).toEqual([270, 70]);
   expect(warnings).toEqual([expect.stringMatching(/127\.0\.0\.1 has reached .* all connections share/)]);
   expect([await opensWatch(modest), await reads(modest), await reads(first)]).toEqual([true, true, true]);
 });
@@ -100,7 +100,7 @@ it('watches on one stream count too, and a canceled one makes room', async () =>
   const count = await countUntilRefused(creates);
   await send(CANCEL_WATCH);
 
-  expect(Math.round(count / 100)).toBe(5);
+  expect(Math.round(count / 100)).toBe(3);
   expect([await creates(), await creates()]).toEqual([true, false]);
 });
 
@@ -130,7 +130,9 @@ it('watches over HTTP/1.1, each on its own connection, leave room for reads and 
 it('large reads of all connections wait for those that are unread, and small ones do not', async () => {
   const { url, client, write, warnings, budget } = await served(MIB);
   await write(600_000);
-  const unread = [client(), client()].map((session) => beginCall(session, 'Range').end(READ));
+  const unread = [client(), client(), client(), client()].map((session) =>
+    beginCall(session, 'Range').end(READ),
+  );
   await Promise.all(unread.map((stream) => once(stream, 'response')));
   const ended: string[] = [];
 
@@ -138,7 +140,7 @@ it('large reads of all connections wait for those that are unread, and small one
     reads(client()).then(() => ended.push('gRPC')),
     post(`${url}/v3/kv/range`, { key: 'aw==' }).then(() => ended.push('HTTP/1.1')),
   ];
-  await expect.poll(() => warnings).toEqual([expect.stringContaining('large reads wait')]);
+  await expect.poll(() => warnings).toEqual([expect.stringContaining('large reads or events wait')]);
   await post(`${url}/v3/kv/range`, { key: 'eA==' });
   ended.push('small');
   for (const stream of unread) stream.resume();
@@ -169,4 +171,39 @@ it('events wait on a connection that does not read once the budget is spent, and
   expect(await receivesEvent(streams.pop() as ClientHttp2Stream)).toBe(true);
   expect(warnings).toEqual([expect.stringContaining('further events wait')]);
   expect(await Promise.all(streams.map(receivesEvent))).not.toContain(false);
+});
+
+it('a list goes on beside slow readers, and beside one whose response exceeds the budget', async () => {
+  const { budget, client, write } = await served(MIB);
+  await write(1_400_000);
+  const beginUnread = () => once(beginCall(client(), 'Range').end(READ), 'response');
+
+  await beginUnread();
+  const isSpentByOne = budget.responses.isSpent;
+  for (let count = 0; count < 3; count++) await beginUnread();
+  await write(60_000);
+
+  expect([isSpentByOne, budget.responses.isSpent, await reads(client())]).toEqual([false, true, true]);
+});
+
+it('streams that catch up count the events that they have read, also on many connections', async () => {
+  const { client, node, warnings, budget } = await served(MIB);
+  for (let count = 0; count < 2000; count++) await node.propose(encodeRequest(put('k', 'x'.repeat(50))));
+  const fromRevision2 = enveloped(Buffer.from('\x0a\x05\x0a\x01k\x18\x02'));
+
+  const sessions = Array.from({ length: 10 }, () => client());
+  for (const session of sessions) beginWatch(session).end(fromRevision2);
+
+  await expect.poll(() => warnings).toContainEqual(expect.stringContaining('large reads or events wait'));
+  for (const session of sessions) session.destroy();
+  await expect.poll(() => budget.responses.isSpent).toBe(false);
+});
+
+it('probes are answered when no memory is left', async () => {
+  const { url, budget } = await served(MIB);
+  budget.freeBytes = 0;
+
+  expect([(await fetch(`${url}/livez`)).status, (await post(`${url}/v3/kv/range`, {}))[0]]).toEqual([
+    200, 503,
+  ]);
 });

@@ -173,10 +173,10 @@ it('5,000 streams may be open', async () => {
   expect([errors, streams.length]).toEqual([[], 5000]);
 });
 
-it('a stream is charged 8 KiB and its header', async () => {
+it('a stream is charged 2 KiB and its header', async () => {
   await socket.receive(headers(1, { ...requestFields, cookie: 'a'.repeat(10 * 1024) }));
 
-  expect(Math.floor((FOR_CALLS - budget.freeBytes) / 1024)).toBe(18);
+  expect(Math.floor((FOR_CALLS - budget.freeBytes) / 1024)).toBe(12);
 });
 
 it('results may take 128 MiB, and further ones wait in order, unless they are small', async () => {
@@ -233,7 +233,7 @@ it.each([
   expect([atLimit, await errorsAfter(data(nextId, 'x'))]).toEqual([[], [ErrorCode.flowControlError]]);
 });
 
-it('a call is cancelled once its connection holds three times what it leaves to other heavy ones', async () => {
+it('a call is refused once its connection holds three times what it leaves to other heavy ones', async () => {
   await socket.receive(...idsOf(3).map(request));
   const share = (3 / 4) * (15 / 16) * FOR_CALLS;
 
@@ -243,7 +243,25 @@ it('a call is cancelled once its connection holds three times what it leaves to 
     stream(2).hold(1),
   ];
 
-  expect([held, await errorsAfter()]).toEqual([[true, true, false], [ErrorCode.enhanceYourCalm]]);
+  expect([held, await errorsAfter()]).toEqual([[true, true, false], [ErrorCode.refusedStream]]);
+});
+
+it('a write that has run is not refused, because its client would repeat it', async () => {
+  await socket.receive(request(1));
+  stream(0).charge(FOR_CALLS);
+
+  expect([stream(0).hold(1, true), await errorsAfter()]).toEqual([false, [ErrorCode.enhanceYourCalm]]);
+});
+
+it('the bodies of 5,000 refused calls do not end the connection', async () => {
+  await socket.receive(request(1));
+  stream(0).charge(FOR_CALLS);
+  const ids = idsOf(5001).slice(1);
+  await socket.receive(Buffer.concat(ids.map((id) => headers(id))));
+  const errors: number[] = [];
+  while (errors.length < ids.length) errors.push(...(await errorsAfter()));
+
+  expect([await errorsAfter(data(3, 'body')), connection.closed]).toEqual([[], false]);
 });
 
 it('512 MiB may wait for the client to read, and a call that adds to them is cancelled', async () => {

@@ -205,7 +205,9 @@ export class SharedPort {
 
   /** Charges an HTTP/1.1 call to the budget, if that has room. */
   #admits(request: IncomingMessage, response: ServerResponse): boolean {
-    const { socket, url = '' } = request;
+    const { socket, method, url = '' } = request;
+    // A probe that fails would get an overloaded server restarted.
+    if (method === 'GET' && !isStream(url)) return true;
     const connection = new ConnectionMemory(DEFAULT_LIMITS, (limit) => this.#warnOf(limit, socket));
     const memory = new Http1Memory(request, response, connection, isStream(url));
     if (!memory.hasRoom) return false;

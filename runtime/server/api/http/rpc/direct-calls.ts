@@ -265,7 +265,7 @@ class DirectCall implements StreamReceiver, FastCall, LimitedCall {
 
   respondWith(response: KvResponse): void {
     // A write cannot run again when there is room, so a result that does not fit is charged like a request.
-    if (!this.#stream.holdResult(response.bytes)) this.#stream.hold(response.bytes);
+    if (!this.#stream.holdResult(response.bytes)) this.#stream.hold(response.bytes, true);
     void this.#respond(async () => response);
   }
 

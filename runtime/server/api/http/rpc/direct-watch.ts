@@ -18,6 +18,8 @@ const limits = { readMaxBytes: LARGEST_STREAMED_REQUEST, writeMaxBytes: 0 };
 const { parse } = createMethodSerializationLookup(Watch.method.watch, undefined, undefined, limits).getI(
   true,
 );
+/** The measured memory of an idle stream, beyond that of every call. */
+const STREAM_BYTES = 6 * 1024;
 const NOTHING: Buffer = Buffer.alloc(0);
 
 export class DirectWatch implements StreamReceiver {
@@ -37,6 +39,7 @@ export class DirectWatch implements StreamReceiver {
     const { headers } = stream.head;
     const client = clientOf({ headers, socket: stream.socket });
     const call = { client, memory: stream, requiresLeader: headers.hasleader === 'true' };
+    stream.charge(STREAM_BYTES);
     stream.mayPause = true;
     stream.sendHeaders(responseHead());
     const end = (error: ConnectError | undefined) => {

@@ -51,7 +51,7 @@ export function upgradeCommand(): Command {
     .description(
       'Show the store version, the binary of each server, and what the next version needs. A new cluster ' +
         'starts at the latest store version. An upgraded one moves to it, and to the latest cluster ' +
-        'version, a day after its last server was upgraded. After that, servers cannot be downgraded.',
+        'version, a day after its last server was upgraded. Releases without them cannot run after that.',
     )
     .addOption(new Option('--now', 'raise the store version and the cluster version now').conflicts('hold'))
     .option('--hold', 'do not raise them until --now is given or the first user is added')

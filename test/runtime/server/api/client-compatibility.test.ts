@@ -57,6 +57,14 @@ describe('a client that requires a leader', () => {
     await expect(kv.range(request, { headers })).rejects.toMatchObject({ code: 14, rawMessage });
   });
 
+  it('is not rejected at once when it logs in, as it does to resume a watch during a handover', async () => {
+    served.node.leaderId = null;
+
+    const call = createClient(Auth, transport).authenticate({ name: 'root', password: 'x' }, { headers });
+
+    await expect(call).rejects.toMatchObject({ rawMessage: 'etcdserver: authentication is not enabled' });
+  });
+
   it('can also require it through the gateway, with a header', async () => {
     const ask = () =>
       fetch(`${served.url}/v3/kv/range`, {

@@ -52,7 +52,11 @@ export function readTrustedAuthority(path: string) {
   const blocks = certificateBlocks(ca);
   const all = (blocks.length === 0 ? [ca.text] : blocks).map((block) => certificateIn(ca, block));
   // If two roots have signed each other's keys, Node would follow their issuers forever.
-  const crossSigned = all.filter((one) => all.some((root) => isCrossSignedCopy(one, root)));
+  const crossSigned = all.filter(
+    (one) =>
+      all.some((root) => isCrossSignedCopy(one, root)) &&
+      all.some(({ subject, issuer }) => subject === one.issuer && issuer === one.subject),
+  );
   const certificates = all.filter((one) => !crossSigned.includes(one));
   const text = crossSigned.reduce(
     (rest, one) => rest.replace(defined(blocks[all.indexOf(one)]), ''),

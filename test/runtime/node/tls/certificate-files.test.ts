@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { expect, it } from 'vitest';
 import { readCertificates } from '../../../../runtime/node/tls/certificate-files.ts';
+import { issueCa } from './odd-certificates.ts';
 import { certificateDirectory, certificateFrom, makeAuthority } from './test-certificates.ts';
 
 const authority = makeAuthority();
@@ -76,4 +77,14 @@ it.each<[string, Written]>([
   ['Cannot use the trusted authority', { ca: authority.cert + damaged }],
 ])('a file is rejected with its cause: %s', (reason, written) => {
   expect(() => read(written)).toThrow(reason);
+});
+
+it("a new root that the old one has signed stays in the CA file, to complete the server's own chain", () => {
+  const [earlier, later] = [issueCa('earlier'), issueCa('later')];
+  const copy = issueCa('later', earlier, { privateKey: later.privateKey });
+  const cert = earlier.cert + later.cert + copy.cert;
+
+  const { ca } = readCertificates(certificateDirectory({ ...later, cert }));
+
+  expect(ca).toContain(copy.cert);
 });

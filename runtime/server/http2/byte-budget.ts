@@ -29,8 +29,8 @@ export class ByteBudget {
   /**
    * A small amount may overtake the waiting calls, so that a short read does not wait for many long lists.
    */
-  admits(bytes: number, smallShare = SMALL_SHARE): boolean {
-    return !this.isSpent || (bytes <= smallShare * this.#maxBytes && this.#usedBytes < 2 * this.#maxBytes);
+  admits(bytes: number): boolean {
+    return !this.isSpent || (bytes <= SMALL_SHARE * this.#maxBytes && this.#usedBytes < 2 * this.#maxBytes);
   }
 
   /** Negative `bytes` free memory. The budget may be exceeded, so that a result of any size gets its turn. */

@@ -22,7 +22,7 @@ export class ConnectionMemory {
     this.budget = limits.budget;
     this.requests = new ByteBudget(limits.requestBytes);
     this.results = new ByteBudget(limits.resultBytes);
-    this.events = new ByteBudget(limits.eventBytes, limits.budget.responses);
+    this.events = new ByteBudget(limits.eventBytes, limits.budget.events);
     this.onLimit = onLimit;
   }
 
@@ -45,7 +45,7 @@ export abstract class CallMemory {
   /** True if the call may stay open indefinitely, like a watch. */
   readonly #isStream: boolean;
   #heldBytes = 0;
-  /** What the call has taken of its connection's `results`, and of the budget's `responses`. */
+  /** What the call has taken of its connection's `results`, and of the budget. */
   #resultBytes = 0;
   #sharedBytes = 0;
   #eventBytes = 0;
@@ -89,7 +89,7 @@ export abstract class CallMemory {
     if ((bytes <= SMALL_RESULT_BYTES && this.#resultBytes === 0) || this.#isClosed) return true;
     const { results, budget } = this.#connection;
     // A result may have grown while its call waited. Under steady writes it would otherwise never be sent.
-    if (!(results.admits(bytes) && budget.admitsResponse(bytes)) && bytes > 2 * this.#resultBytes)
+    if (!(results.admits(bytes) && budget.resultsOf(bytes).admits(bytes)) && bytes > 2 * this.#resultBytes)
       return false;
     this.#reserve(bytes, bytes);
     return true;
@@ -101,12 +101,13 @@ export abstract class CallMemory {
    */
   untilRoom(bytes: number): Promise<void> {
     const { results, budget } = this.#connection;
+    const shared = budget.resultsOf(bytes);
     return new Promise((resolve) => {
       const takeShared = () => resolve(this.#reserve(bytes, bytes));
       const takeOwn = () => {
         this.#reserve(bytes, 0);
-        if (this.#isClosed || budget.admitsResponse(bytes)) takeShared();
-        else this.wait(budget.responses, 'responses', takeShared);
+        if (this.#isClosed || shared.admits(bytes)) takeShared();
+        else this.wait(shared, 'responses', takeShared);
       };
       this.#reserve(0, 0);
       if (this.holdResult(bytes)) resolve();
@@ -122,14 +123,10 @@ export abstract class CallMemory {
     if (moreBytes !== 0) this.#connection.events.add(moreBytes);
   }
 
-  /** Returns true if there are too many unread events. It then calls `resume` when there is room. */
+  /** Returns true if the connection has too many unread events. It then calls `resume` when there is room. */
   defersEvents(resume: () => void): boolean {
-    const { events, budget } = this.#connection;
-    if (this.#isClosed) return false;
-    if (events.isSpent) this.wait(events, 'eventBytes', resume);
-    // Each connection may have some events in flight, but thousands of them may not.
-    else if (!budget.admitsResponse(0)) this.wait(budget.responses, 'responses', resume);
-    else return false;
+    if (!this.#connection.events.isSpent || this.#isClosed) return false;
+    this.wait(this.#connection.events, 'eventBytes', resume);
     return true;
   }
 
@@ -148,14 +145,15 @@ export abstract class CallMemory {
     this.holdEvents(0);
   }
 
-  #reserve(resultBytes: number, ofShared: number): void {
-    const sharedBytes = this.#connection.budget.countedBytes(ofShared);
-    const moreResultBytes = resultBytes - this.#resultBytes;
-    const moreSharedBytes = sharedBytes - this.#sharedBytes;
+  #reserve(resultBytes: number, sharedBytes: number): void {
+    const { results, budget } = this.#connection;
+    const [earlierResultBytes, earlierSharedBytes] = [this.#resultBytes, this.#sharedBytes];
     this.#resultBytes = resultBytes;
     this.#sharedBytes = sharedBytes;
     // Adding nothing would wake the next waiting call, before this one has had its turn.
-    if (moreSharedBytes !== 0) this.#connection.budget.responses.add(moreSharedBytes);
-    if (moreResultBytes !== 0) this.#connection.results.add(moreResultBytes);
+    if (sharedBytes > 0) budget.resultsOf(sharedBytes).add(budget.countedBytes(sharedBytes));
+    if (earlierSharedBytes > 0)
+      budget.resultsOf(earlierSharedBytes).add(-budget.countedBytes(earlierSharedBytes));
+    if (resultBytes !== earlierResultBytes) results.add(resultBytes - earlierResultBytes);
   }
 }

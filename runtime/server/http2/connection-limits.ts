@@ -32,10 +32,9 @@ export interface ConnectionLimits {
 }
 
 const MIB = 1024 * 1024;
-/** Only the half for open calls is on the heap, where the store's index may take another third. */
-const BUDGET_BYTES = 2 * Math.floor(getHeapStatistics().heap_size_limit / 3);
-/** A connection's results and events together take at most half of what the budget has for them. */
-const RESPONSE_BYTES = Math.min(128 * MIB, BUDGET_BYTES / 8);
+const HEAP_BYTES = getHeapStatistics().heap_size_limit;
+/** A connection's results, and its events, take at most a third of their part of the budget. */
+const RESPONSE_BYTES = Math.min(128 * MIB, HEAP_BYTES / 12);
 
 export const DEFAULT_LIMITS: ConnectionLimits = {
   openStreams: 2 ** 31 - 1,
@@ -45,7 +44,7 @@ export const DEFAULT_LIMITS: ConnectionLimits = {
   resultBytes: RESPONSE_BYTES,
   eventBytes: RESPONSE_BYTES,
   waitingResponseBytes: 512 * MIB,
-  budget: new MemoryBudget(BUDGET_BYTES),
+  budget: new MemoryBudget(HEAP_BYTES),
   resets: { perSecond: 10_000, atOnce: 10_000 },
   otherFrames: { perSecond: 10_000, atOnce: 10_000 },
 };
@@ -65,7 +64,7 @@ export const LIMIT_WARNINGS = {
     'memory for open streams and requests, which all connections share, so further ones are refused. ' +
     `Let clients close the watches that they do not need, or ${LARGER_HEAP}`,
   responses:
-    'memory for responses, which all connections share, so large reads or events wait. ' +
+    'memory for responses, which all connections share, so further reads wait. ' +
     `Let clients read in pages, or ${LARGER_HEAP}`,
 };
 export type ReachedLimit = keyof typeof LIMIT_WARNINGS;

@@ -9,30 +9,35 @@ const SHARE_FACTOR = 3;
 const RESERVE = 1 / 16;
 
 /**
- * It has two halves, because results and events can wait for memory and open calls cannot. With one sum, a
- * client that leaks streams would make all reads wait forever, and a slow reader would get calls refused.
+ * Each use has a part of its own, and waits for no other. With one sum, leaked streams would make all reads
+ * wait forever, and a few slow watchers or readers of long lists would stop every other client.
  */
 export class MemoryBudget {
-  /** For results and watch events. */
-  readonly responses: ByteBudget;
+  /** No stream waits for this part. When it is spent, each connection's limit for events shrinks. */
+  readonly events: ByteBudget;
   /** What is left for open calls, their requests and their watches. */
   freeBytes: number;
-  readonly #halfBytes: number;
+  readonly #heapBytes: number;
+  readonly #shortResults: ByteBudget;
+  readonly #longResults: ByteBudget;
 
-  constructor(maxBytes: number) {
-    this.#halfBytes = maxBytes / 2;
-    this.freeBytes = this.#halfBytes;
-    this.responses = new ByteBudget(this.#halfBytes);
+  /** Open calls get a third of the heap, and the store's index may take another. Results are not on it. */
+  constructor(heapBytes: number) {
+    this.#heapBytes = heapBytes;
+    this.freeBytes = Math.floor(heapBytes / 3);
+    this.events = new ByteBudget(heapBytes / 4);
+    this.#shortResults = new ByteBudget(heapBytes / 4);
+    this.#longResults = new ByteBudget(heapBytes / 4);
   }
 
-  /** What a result counts in `responses`. A huge one must not use up all, or one slow reader stops the rest. */
+  /** The part for a result of this size. */
+  resultsOf(bytes: number): ByteBudget {
+    return bytes <= this.#heapBytes / 48 ? this.#shortResults : this.#longResults;
+  }
+
+  /** What a result counts in its part. If a huge one filled it, one slow reader would stop the rest. */
   countedBytes(resultBytes: number): number {
-    return Math.min(resultBytes, this.#halfBytes / 4);
-  }
-
-  /** Ordinary lists go on beside slow readers, until twice the budget is in use. */
-  admitsResponse(bytes: number): boolean {
-    return this.responses.admits(bytes, RESERVE);
+    return Math.min(resultBytes, Math.floor(this.#heapBytes / 16));
   }
 
   /**
@@ -41,7 +46,7 @@ export class MemoryBudget {
    * light ones.
    */
   admits(heldBytes: number, isStream: boolean): boolean {
-    const reserveBytes = RESERVE * this.#halfBytes;
+    const reserveBytes = (RESERVE * this.#heapBytes) / 3;
     const freeBytes = this.freeBytes - (isStream ? 2 * reserveBytes : 0);
     return heldBytes < LIGHT_BYTES ? freeBytes > 0 : heldBytes < SHARE_FACTOR * (freeBytes - reserveBytes);
   }

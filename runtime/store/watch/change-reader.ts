@@ -54,6 +54,8 @@ export interface NextEvents {
   readonly isStart: boolean;
   /** False if `from` was compacted before the watcher was opened. It may not read retained history. */
   readonly wasWatchable: boolean;
+  /** Set by the read when it yields with more events than an ordinary batch has. */
+  isLarge: boolean;
 }
 
 export interface EventBatch {
@@ -69,9 +71,10 @@ export interface EventBatch {
  */
 export function* readEvents(
   store: KeyValueStore,
-  { range, from, until, isStart, wasWatchable }: NextEvents,
+  next: NextEvents,
   meter: WorkMeter,
 ): Steps<EventBatch | undefined> {
+  const { range, from, until, isStart, wasWatchable } = next;
   const { revision: latest, compactRevision } = store.readView;
   const now = Math.min(latest, until);
   if (from > now) return { events: [], through: from - 1 };
@@ -85,7 +88,10 @@ export function* readEvents(
   for (const changes = store.changesFrom(from); changes.revision <= now; changes.advance()) {
     if (changes.revision !== batch.revision) yield* batch.sortRevision(meter);
     if (!batch.advanceTo(changes.revision)) return batch.finish();
-    if (meter.isSpent) yield;
+    if (meter.isSpent) {
+      next.isLarge = batch.isFull;
+      yield;
+    }
     if (isCompacted(changes.revision)) return batch.finishCompacted();
     meter.countItems(CHANGE_UNITS);
     batch.add(changes, meter);
@@ -120,6 +126,10 @@ class BatchBuilder {
     return this.#revision;
   }
 
+  get isFull(): boolean {
+    return this.#events.length >= BATCH_EVENTS || this.#bytes >= BATCH_BYTES;
+  }
+
   /**
    * Sorts the current revision's events by key, stably. A transaction may change keys in any order, but
    * snapshots record it only from store version 3 on. Before that, servers agree only on key order.
@@ -137,7 +147,7 @@ class BatchBuilder {
   advanceTo(revision: number): boolean {
     if (revision === this.#revision) return true;
     this.#eventsBefore = this.#events.length;
-    const isFull = this.#events.length >= BATCH_EVENTS || this.#bytes >= BATCH_BYTES;
+    const { isFull } = this;
     // The revisions in between have no events, so the batch covers them too.
     this.#revision = isFull ? this.#revision + 1 : revision;
     return !isFull;

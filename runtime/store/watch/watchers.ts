@@ -225,6 +225,7 @@ export class Watcher {
   readonly #group: WatcherGroup<Watcher>;
   /** The first revision whose events were not read yet. */
   #next: number;
+  #unfinished: NextEvents | undefined;
   #hasRead = false;
   #isWaiting = false;
   #isClosed = false;
@@ -245,6 +246,11 @@ export class Watcher {
     return this.#next;
   }
 
+  /** True while a read is in the middle of a large revision, whose events it holds. */
+  get holdsManyEvents(): boolean {
+    return this.#unfinished?.isLarge === true;
+  }
+
   /**
    * Reads the next events. Yields whenever the meter is spent. Returns undefined if events were compacted
    * before they were read; the watcher must then be closed.
@@ -255,8 +261,10 @@ export class Watcher {
     const store = this.#options.store();
     const { reader, range } = this.#options;
     const wasWatchable = this.#options.wasWatchable || this.#hasRead;
-    const next = { range, from: this.#next, until, isStart: !this.#hasRead, wasWatchable };
+    const next = { range, from: this.#next, until, isStart: !this.#hasRead, wasWatchable, isLarge: false };
+    this.#unfinished = next;
     const batch = reader.find(next) ?? (yield* reader.read(store, next, meter));
+    this.#unfinished = undefined;
     this.#hasRead = true;
     if (batch === undefined || this.#isClosed) return batch;
     this.#next = batch.through + 1;

@@ -16,10 +16,10 @@ const CREATE_WATCH = enveloped(Buffer.from('\x0a\x03\x0a\x01k'));
 const CANCEL_WATCH = enveloped(Buffer.from('\x12\x00'));
 const READ = enveloped(Buffer.from('\x0a\x01k'));
 
-/** Two ports of one process, whose open calls may take `halfBytes`, and their responses as much. */
-async function served(halfBytes: number) {
+/** A server whose open calls may take `callBytes`. Each other part of the budget is 3/4 of that. */
+async function served(callBytes: number) {
   const defaults = { ...DEFAULT_LIMITS };
-  const budget = new MemoryBudget(2 * halfBytes);
+  const budget = new MemoryBudget(3 * callBytes);
   Object.assign(DEFAULT_LIMITS, { budget });
   onTestFinished(() => void Object.assign(DEFAULT_LIMITS, defaults));
   const warnings: string[] = [];
@@ -140,14 +140,14 @@ it('large reads of all connections wait for those that are unread, and small one
     reads(client()).then(() => ended.push('gRPC')),
     post(`${url}/v3/kv/range`, { key: 'aw==' }).then(() => ended.push('HTTP/1.1')),
   ];
-  await expect.poll(() => warnings).toEqual([expect.stringContaining('large reads or events wait')]);
+  await expect.poll(() => warnings).toEqual([expect.stringContaining('further reads wait')]);
   await post(`${url}/v3/kv/range`, { key: 'eA==' });
   ended.push('small');
   for (const stream of unread) stream.resume();
   await Promise.all(waiting);
 
   expect([ended[0], ended.length]).toEqual(['small', 3]);
-  await expect.poll(() => budget.responses.isSpent).toBe(false);
+  await expect.poll(() => budget.resultsOf(600_000).isSpent).toBe(false);
 });
 
 it('events wait on a connection that does not read once the budget is spent, and not on others', async () => {
@@ -179,24 +179,27 @@ it('a list goes on beside slow readers, and beside one whose response exceeds th
   const beginUnread = () => once(beginCall(client(), 'Range').end(READ), 'response');
 
   await beginUnread();
-  const isSpentByOne = budget.responses.isSpent;
+  const longResults = budget.resultsOf(1_400_000);
+  const isSpentByOne = longResults.isSpent;
   for (let count = 0; count < 3; count++) await beginUnread();
   await write(60_000);
 
-  expect([isSpentByOne, budget.responses.isSpent, await reads(client())]).toEqual([false, true, true]);
+  expect([isSpentByOne, longResults.isSpent, await reads(client())]).toEqual([false, true, true]);
 });
 
-it('streams that catch up count the events that they have read, also on many connections', async () => {
-  const { client, node, warnings, budget } = await served(MIB);
+it('streams that catch up count the events that they have read, and stop no other client', async () => {
+  const { client, node, budget } = await served(MIB);
   for (let count = 0; count < 2000; count++) await node.propose(encodeRequest(put('k', 'x'.repeat(50))));
+  await node.propose(encodeRequest(put('k', 'x'.repeat(60_000))));
   const fromRevision2 = enveloped(Buffer.from('\x0a\x05\x0a\x01k\x18\x02'));
+  const sessions = Array.from({ length: 5 }, () => client());
 
-  const sessions = Array.from({ length: 10 }, () => client());
   for (const session of sessions) beginWatch(session).end(fromRevision2);
+  await expect.poll(() => budget.events.isSpent).toBe(true);
 
-  await expect.poll(() => warnings).toContainEqual(expect.stringContaining('large reads or events wait'));
+  expect([await opensWatch(client()), await reads(client())]).toEqual([true, true]);
   for (const session of sessions) session.destroy();
-  await expect.poll(() => budget.responses.isSpent).toBe(false);
+  await expect.poll(() => budget.events.isSpent).toBe(false);
 });
 
 it('probes are answered when no memory is left', async () => {

@@ -4,12 +4,12 @@
  */
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { NO_WATCHER, type WatchResult } from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
 import { WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../../../runtime/server/api/etcd/watch/work-turns.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
-import { answerTo, key, put } from '../../store/kv-driver.ts';
+import { answerTo, del, key, put } from '../../store/kv-driver.ts';
 
 const everything = { prevKv: false, withoutPuts: false, withoutDeletions: false };
 
@@ -143,4 +143,26 @@ it('a batch has the responses of all ready watchers, which share their events', 
   expect(new Set(results.map(({ watchId }) => watchId)).size).toBe(50);
   expect(new Set(results.map(({ events }) => events)).size).toBe(1);
   expect(results[0]?.events).toHaveLength(1);
+});
+
+it('streams read a large revision one after the other, so that they do not all hold a copy of it', async () => {
+  const machine = new KeyValueMachine();
+  for (let at = 0; at < 20_000; at++) answerTo(machine, put(`a${at}`));
+  const turns = new WorkTurns();
+  const range = { key: key('a'), rangeEnd: key('b'), ...everything };
+  const streams = [0, 1, 2].map(
+    () => new WatchStream({ watchers: machine.watchers, turns, fragmentBytes: 1000 }),
+  );
+  for (const stream of streams) {
+    stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments: false, wantsProgress: false });
+    await stream.next();
+  }
+  const refill = vi.spyOn(turns.meter, 'refill');
+
+  answerTo(machine, del('a', { rangeEnd: key('b') }));
+  const turnsUntil = await Promise.all(
+    streams.map((stream) => stream.next().then(() => refill.mock.calls.length)),
+  );
+
+  expect(Math.min(...turnsUntil) / Math.max(...turnsUntil)).toBeLessThan(0.5);
 });

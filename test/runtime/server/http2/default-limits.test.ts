@@ -33,7 +33,7 @@ beforeEach(async () => {
   socket = new MemorySocket();
   streams = [];
   const onRequest = (stream: ServerStream) => void streams.push(stream);
-  budget = new MemoryBudget(2 * FOR_CALLS);
+  budget = new MemoryBudget(3 * FOR_CALLS);
   connection = new ServerConnection(socket, { pacer: new CallPacer(), onRequest, limits: { budget } });
   await socket.receive(PREFACE, settings);
   socket.writes.length = 0;

@@ -49,7 +49,7 @@ it('a call is refused while the other calls of its connection hold too many byte
     (received, response) => {
       if (hold(received as CallRequest, 100_000)) echo(received, response);
     },
-    { budget: new MemoryBudget(2 * 100_000) },
+    { budget: new MemoryBudget(3 * 100_000) },
   );
 
   client.send(headers(1, requestFields), request(3));

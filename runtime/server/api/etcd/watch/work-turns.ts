@@ -14,16 +14,17 @@ export class WorkTurns {
   /** Jobs must charge their work to this meter, and return when it is spent. */
   readonly meter = new WorkMeter(UNITS_PER_TURN);
   #waiting: Job[] = [];
+  readonly #first: Job[] = [];
   #isScheduled = false;
 
-  /** Queues the job for a later event loop iteration. */
-  add(job: Job): void {
-    this.#waiting.push(job);
+  /** Queues the job for a later event loop iteration, behind the others unless it `isFirst`. */
+  add(job: Job, isFirst = false): void {
+    (isFirst ? this.#first : this.#waiting).push(job);
     this.#schedule();
   }
 
   #schedule(): void {
-    if (this.#isScheduled || this.#waiting.length === 0) return;
+    if (this.#isScheduled || this.#first.length + this.#waiting.length === 0) return;
     this.#isScheduled = true;
     setImmediate(() => this.#work());
   }
@@ -31,7 +32,7 @@ export class WorkTurns {
   #work(): void {
     this.#isScheduled = false;
     this.meter.refill();
-    const jobs = this.#waiting;
+    const jobs = this.#first.splice(0).concat(this.#waiting);
     this.#waiting = [];
     let done = 0;
     while (done < jobs.length && !this.meter.isSpent) defined(jobs[done++])();

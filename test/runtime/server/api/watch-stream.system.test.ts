@@ -8,6 +8,7 @@ import { expect, it, vi } from 'vitest';
 import { NO_WATCHER, type WatchResult } from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
 import { WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../../../runtime/server/api/etcd/watch/work-turns.ts';
+import type { CallMemory } from '../../../../runtime/server/http2/call-memory.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { answerTo, del, key, put } from '../../store/kv-driver.ts';
 
@@ -145,24 +146,53 @@ it('a batch has the responses of all ready watchers, which share their events', 
   expect(results[0]?.events).toHaveLength(1);
 });
 
-it('streams read a large revision one after the other, so that they do not all hold a copy of it', async () => {
+/** Streams that watch the 20,000 keys from `a` on, and a last one that watches `b`. */
+async function beforeLargeDeletion(count: number, memory?: CallMemory) {
   const machine = new KeyValueMachine();
   for (let at = 0; at < 20_000; at++) answerTo(machine, put(`a${at}`));
   const turns = new WorkTurns();
-  const range = { key: key('a'), rangeEnd: key('b'), ...everything };
-  const streams = [0, 1, 2].map(
-    () => new WatchStream({ watchers: machine.watchers, turns, fragmentBytes: 1000 }),
-  );
-  for (const stream of streams) {
-    stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments: false, wantsProgress: false });
+  const open = async (from: string, to: string) => {
+    const stream = new WatchStream({ watchers: machine.watchers, turns, fragmentBytes: 500_000, memory });
+    const range = { key: key(from), rangeEnd: key(to), ...everything };
+    stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments: true, wantsProgress: false });
     await stream.next();
-  }
+    return stream;
+  };
+  const streams = await Promise.all(Array.from({ length: count }, () => open('a', 'b')));
+  const deleteAll = () => answerTo(machine, del('a', { rangeEnd: key('b') }));
+  return { machine, turns, streams, other: await open('b', ''), deleteAll };
+}
+
+it('streams read a large revision one after the other, and other streams do not wait for them', async () => {
+  const { machine, turns, streams, other, deleteAll } = await beforeLargeDeletion(4);
   const refill = vi.spyOn(turns.meter, 'refill');
+  const slicesUntilEvents = (stream: WatchStream) => stream.next().then(() => refill.mock.calls.length);
 
-  answerTo(machine, del('a', { rangeEnd: key('b') }));
-  const turnsUntil = await Promise.all(
-    streams.map((stream) => stream.next().then(() => refill.mock.calls.length)),
-  );
+  deleteAll();
+  answerTo(machine, put('b'));
+  const [ofOther, ...slices] = await Promise.all([other, ...streams].map(slicesUntilEvents));
 
-  expect(Math.min(...turnsUntil) / Math.max(...turnsUntil)).toBeLessThan(0.5);
+  expect(Math.min(...slices) / Math.max(...slices)).toBeLessThan(0.5);
+  expect(ofOther).toBeLessThan(Math.max(...slices) / 2);
+});
+
+it('a revision is charged until its last fragment is taken, and its fragments do not wait for memory', async () => {
+  let heldBytes = 0;
+  const memory: Partial<CallMemory> = {
+    charge: () => {},
+    holdEvents: (bytes) => {
+      heldBytes = bytes;
+    },
+    defersEvents: () => heldBytes > 0,
+  };
+  const { streams, deleteAll } = await beforeLargeDeletion(1, memory as CallMemory);
+  const stream = streams[0] as WatchStream;
+  const heldMegabytes: number[] = [];
+
+  deleteAll();
+  for (let isFragment = true; isFragment; heldMegabytes.push(Math.round(heldBytes / 1e6)))
+    ({ isFragment } = await stream.next());
+  void stream.next();
+
+  expect([heldMegabytes, heldBytes]).toEqual([[7, 7, 7], 0]);
 });

@@ -10,21 +10,26 @@ const UNITS_PER_TURN = 5000;
 
 type Job = () => void;
 
+/** Whether a stream waits to read a large revision, or has begun to. */
+export type LargeRead = 'waiting' | 'begun';
+
 export class WorkTurns {
   /** Jobs must charge their work to this meter, and return when it is spent. */
   readonly meter = new WorkMeter(UNITS_PER_TURN);
   #waiting: Job[] = [];
-  readonly #first: Job[] = [];
+  /** Large revisions are read one at a time. If their streams took turns, all would hold a copy at once. */
+  readonly #largeReads: Job[] = [];
   #isScheduled = false;
 
-  /** Queues the job for a later event loop iteration, behind the others unless it `isFirst`. */
-  add(job: Job, isFirst = false): void {
-    (isFirst ? this.#first : this.#waiting).push(job);
+  /** Queues the job for a later event loop iteration. */
+  add(job: Job, largeRead?: LargeRead): void {
+    if (largeRead === 'begun') this.#largeReads.unshift(job);
+    else (largeRead === 'waiting' ? this.#largeReads : this.#waiting).push(job);
     this.#schedule();
   }
 
   #schedule(): void {
-    if (this.#isScheduled || this.#first.length + this.#waiting.length === 0) return;
+    if (this.#isScheduled || this.#waiting.length + this.#largeReads.length === 0) return;
     this.#isScheduled = true;
     setImmediate(() => this.#work());
   }
@@ -32,11 +37,14 @@ export class WorkTurns {
   #work(): void {
     this.#isScheduled = false;
     this.meter.refill();
-    const jobs = this.#first.splice(0).concat(this.#waiting);
+    const jobs = this.#waiting;
     this.#waiting = [];
     let done = 0;
     while (done < jobs.length && !this.meter.isSpent) defined(jobs[done++])();
     if (done < jobs.length) this.#waiting = [...jobs.slice(done), ...this.#waiting];
+    // It has a slice of its own, so that neither kind of work delays the other.
+    this.meter.refill();
+    this.#largeReads.shift()?.();
     this.#schedule();
   }
 }

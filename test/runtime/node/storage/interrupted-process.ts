@@ -28,6 +28,8 @@ export class InterruptedProcess {
     this.files = new Proxy<FileSystem>(disk, {
       get: (_, name) => {
         const call = Reflect.get(disk, name);
+        // The disk in memory lacks some of the optional methods.
+        if (call === undefined) return undefined;
         return (...given: unknown[]) => this.#call(String(name), () => call.apply(disk, given));
       },
     });

@@ -78,7 +78,12 @@ it('every question has its answer: at first, after a put at a follower, and in a
   await button(page, 'Kill').click();
   await page.locator(`[data-role=leader]:not([data-server=${leader}])`).waitFor();
   await eventually(() => page.locator('.entry.committed.noop').count()).toBeGreaterThan(1);
-  expect((await askEveryQuestion(page)).join()).toMatch(/Why does n\d lead term/);
+  // A step whose causes include the election shows that answer, and not the question. So go on to another.
+  const askAtNextStep = async () => {
+    await page.getByRole('slider', { name: 'Moment' }).press('ArrowRight');
+    return (await askEveryQuestion(page)).join();
+  };
+  await eventually(askAtNextStep).toMatch(/Why does n\d lead term/);
 
   const told = await askThroughElection(page);
   expect(told).toMatch(/asks for votes in term.*leads term \d+\. A majority has voted for it/);

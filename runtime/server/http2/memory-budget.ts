@@ -42,7 +42,7 @@ export class MemoryBudget {
 
   /**
    * Whether a connection whose calls of one kind hold `heldBytes` may take more. Streams may never give their
-   * memory back, so they leave two reserves to short calls. Of each kind, heavy connections leave one to
+   * memory back, so they leave two reserves to other calls. Of each kind, heavy connections leave one to
    * light ones.
    */
   admits(heldBytes: number, isStream: boolean): boolean {

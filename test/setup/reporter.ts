@@ -1,7 +1,15 @@
-/** Prints progress, failures, skipped tests with their reasons, and a summary. */
+/** Prints progress, failures, skipped tests with their reasons, the slowest files, and a summary. */
 
 import { MinimalReporter, type Reporter, type TestModule, type TestSpecification } from 'vitest/node';
 import { StatusLine } from '../../tools/lib/terminal/status-line.ts';
+
+const SLOWEST_FILES = 10;
+
+/** With its imports and hooks, in which some files do most of their work. */
+function secondsOf(file: TestModule): number {
+  const { collectDuration, duration } = file.diagnostic();
+  return (collectDuration + duration) / 1000;
+}
 
 // biome-ignore lint/style/noDefaultExport: vitest reads the default export.
 export default class QuietReporter extends MinimalReporter {
@@ -32,7 +40,15 @@ export default class QuietReporter extends MinimalReporter {
       if (result.state === 'skipped' && result.note !== undefined)
         this.log(`Skipped, because ${result.note}:\n  ${test.module.relativeModuleId} > ${test.fullName}`);
     }
+    if (files.length > SLOWEST_FILES) this.#logSlowest(files);
     super.onTestRunEnd(files, errors, reason);
+  }
+
+  #logSlowest(files: readonly TestModule[]): void {
+    const sorted = files.toSorted((one, other) => secondsOf(other) - secondsOf(one));
+    this.log('\nThe slowest files:');
+    for (const file of sorted.slice(0, SLOWEST_FILES))
+      this.log(`${secondsOf(file).toFixed(1).padStart(8)} s  ${file.relativeModuleId}`);
   }
 
   override log(...messages: unknown[]): void {

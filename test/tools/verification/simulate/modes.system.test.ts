@@ -1,0 +1,23 @@
+/** The unedited product on the first seeds of each mode. sample.system.test.ts has the default mode. */
+
+import { expect, it } from 'vitest';
+import { runFlags } from './run-flags.ts';
+
+const MODES = [
+  '--groups --ticks 10000',
+  '--tables --ticks 10000',
+  '--tables --restore --ticks 3000',
+  '--deploys',
+  '--deploys --restore --ticks 3000',
+  '--actors',
+  '--histories',
+  '--slow',
+];
+const runs = MODES.flatMap((mode) => [1, 2].map((seed) => `${mode} --seed ${seed}`));
+
+it.each(runs)('npm run simulate -- --runs 1 %s passes', async (flags) => {
+  const { failure, ticks } = await runFlags(flags);
+
+  expect(failure).toBeNull();
+  expect(ticks).toBeGreaterThan(0);
+});

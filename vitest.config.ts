@@ -18,14 +18,15 @@ const assertions = './test/setup/fail-on-assertions.ts';
 const requireAssertions = existsSync(`${root}/test/setup`);
 const hasAcceptedFailures = existsSync(`${root}/test/spec/paper/accepted-differences.txt`);
 
-/** A file's name says its tier: `npm run test:system` runs these, and `npm test` all others. */
+/** A file's name says its tier: `test:system` and `test:long` run these, and `npm test` all others. */
 const SYSTEM_TESTS = '**/*.system.test.ts';
+const LONG_TESTS = '**/*.long.test.ts';
 const systemTestsIn = (...folders: string[]) => folders.map((folder) => `test/${folder}/${SYSTEM_TESTS}`);
 const defaultTestsIn = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`);
 
 /**
- * A file's folder says what it needs: it belongs to the first project that includes it. The projects outside
- * `system:*` need only Node and git, and have three minutes on two cores.
+ * A file's folder says what it needs: it belongs to the first project that includes it. The projects
+ * without a tier in their name need only Node and git, and have three minutes on two cores.
  *
  * Projects do not share processes. That matters for `runtime`, whose tests create many buffers: V8 scans the
  * whole heap after every 64 MiB of them, which is slow beside the compiler and graphs of states.
@@ -58,6 +59,13 @@ const projects = [
     globalSetup: bundledThread,
     setupFiles: pacedClock,
   },
+  {
+    name: 'long:processes',
+    include: [`test/{product,tools/verification/torture}/${LONG_TESTS}`],
+    globalSetup: [bundledServer, externalPrograms],
+    setupFiles: assertions,
+  },
+  { name: 'long:tools', include: [`test/${LONG_TESTS}`], setupFiles: pacedClock },
   {
     name: 'protocol',
     include: defaultTestsIn('spec/paper', 'spec/scenarios'),
@@ -92,10 +100,11 @@ const longFiles = [
   'simulate/hosts',
   'explore/closed',
   'simulate/sample',
-  'simulate/histories',
-  'simulate/slow',
-  'simulate/actors',
-  'simulate/deploys',
+  'simulate/mode-bugs',
+  'simulate/modes',
+  'simulate/failing-seeds',
+  'inspect/watch-terminal',
+  'contracts/access-paths',
   'proof/needed-conditions',
   'contracts/storage',
   'api/kv-responses',

@@ -1,7 +1,7 @@
 /** With vitest.config.ts, a test that checks nothing fails. Other projects are not affected. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ACCEPTED_FAILURES } from '../../tools/verification/verify/differences/accepted-failures.ts';
@@ -66,6 +66,25 @@ it('--maxWorkers limits the workers of a project', () => {
   const { status, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
 
   expect(status, stderr).toBe(0);
+});
+
+it('the default tier leaves out the other tiers, and lists its ten slowest files', () => {
+  const cwd = newDirectory();
+  cpSync(join(repository, 'vitest.config.ts'), join(cwd, 'vitest.config.ts'));
+  mkdirSync(join(cwd, 'test'));
+  for (const name of ['node_modules', 'test/setup']) symlinkSync(join(repository, name), join(cwd, name));
+  const text = "import { expect, it } from 'vitest'; it('works', () => expect(1).toBe(1));";
+  for (const name of [...'abcdefghijk', 'a.system', 'a.long'])
+    writeFileSync(join(cwd, `test/${name}.test.ts`), text);
+  const { scripts } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+
+  const words = ['node_modules/vitest/vitest.mjs', 'run', ...scripts.test.match(/--project=[^"]+/g)];
+  const { stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+
+  const seconds = [...stdout.matchAll(/([\d.]+) s {2}test\//g)].map(([, number]) => Number(number));
+  expect(stdout, stderr).toContain('11 passed');
+  expect(seconds).toHaveLength(10);
+  expect(seconds).toEqual(seconds.toSorted((one, other) => other - one));
 });
 
 it("a project inside the checkout runs with vitest's defaults", () => {

@@ -20,10 +20,10 @@ export function oneOf<Item>(items: readonly Item[], choose: Choose): Item {
  * PROCESS_SEED reproduces a run as far as real processes allow: which servers are killed, and after how many
  * puts.
  */
-export function printedSeed(what: string): number {
+export function printedSeed(what: string, tier: 'system' | 'long' = 'system'): number {
   const seed = Number(process.env.PROCESS_SEED ?? Math.floor(Math.random() * 2 ** 31));
   console.info(
-    `${what}: PROCESS_SEED=${seed} npm run test:system -- test/product/server test/tools/verification/torture`,
+    `${what}: PROCESS_SEED=${seed} npm run test:${tier} -- test/product/server test/tools/verification/torture`,
   );
   return seed;
 }

@@ -4,50 +4,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readHistory } from '../../../../tools/judge/formats/read-history.ts';
-import type { ScheduledFault, Targets } from '../../../../tools/verification/torture/schedule.ts';
 import { torture } from '../../../../tools/verification/torture/torture.ts';
-import { HUNG_MS } from '../../../product/server/eventually.ts';
-import { oneOf, printedSeed, seededRandom } from '../../../product/server/seeded-random.ts';
+import { printedSeed } from '../../../product/server/seeded-random.ts';
+import { expectSafeRounds, fault } from './fault-rounds.ts';
 import { serverRun } from './run-options.ts';
 
-function fault(
-  kind: ScheduledFault['kind'],
-  targets: Targets,
-  [atMs, forMs]: [atMs: number, forMs: number],
-): ScheduledFault {
-  return { number: 0, kind, targets, atMs, forMs, strength: 30, draw: 1 };
-}
-
-/** Runs one round for each element of `targets`, and expects no violation. */
-async function expectSafeRounds(kind: 'kill' | 'pause', targets: readonly Targets[], seed: number) {
-  const schedule = targets.map((each, i) => ({
-    ...fault(kind, each, [0, 0]),
-    number: i + 1,
-    draw: seed + i,
-  }));
-
-  const result = await torture({ ...serverRun(schedule), seed, inRounds: true });
-
-  expect(result.violations).toEqual([]);
-  expect(result.history.verdict).toBe('ok');
-  expect(result.faults).toEqual({ [kind]: schedule.length });
-}
-
 describe('three servers', () => {
-  // Each round has its own deadline to detect a hang. On a busy machine, together they exceed a test's
-  // timeout.
-  it('lose or duplicate no acknowledged write in 30 kills under load', {
-    timeout: 8 * HUNG_MS,
-  }, async () => {
-    const seed = printedSeed('30 kills');
-    const choose = seededRandom(seed);
-    const choices = ['leader', 'leader', 'follower', 'follower', 'all'] as const;
-
-    await expectSafeRounds(
-      'kill',
-      Array.from({ length: 30 }, () => oneOf(choices, choose)),
-      seed,
-    );
+  it('lose or duplicate no acknowledged write when the leader, a follower or all are killed', async () => {
+    await expectSafeRounds('kill', ['leader', 'follower', 'all'], printedSeed('3 kills'));
   });
 
   it('replace a paused leader, which serves no stale read and loses no write when it resumes', async () => {

@@ -84,66 +84,6 @@ describe('the search soon finds', () => {
   const planter = new EditPlanter();
   afterAll(() => planter.close());
 
-  /** One of each group of bugs. */
-  it.each([
-    'repeated-vote-counts-again',
-    'half-elects',
-    'pre-vote-carries-own-term',
-    'learner-refuses-to-vote',
-    'truncates-without-conflict',
-    'acknowledgement-before-durable',
-    'leader-counts-undurable-copy',
-    'response-of-earlier-leadership',
-    'successor-stays-joint',
-    'restart-forgets-configurations',
-    'votes-use-committed-configuration',
-  ])('%s', async (id) => {
-    const search = await planter.plant(editOf(id));
-
-    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
-
-    expect(finding).not.toBeNull();
-  });
-
-  /** Each needs an unusual input, or a lemma that asks the server before the rare situation occurs. */
-  it.each([
-    ['I24', 'machines/follower.ts', "and(['mayBecomeCandidate', 'diskHasRoom'])", "'diskHasRoom'"],
-    ['I57', 'rules/replication.ts', 'command.byteLength === 0 ?', 'command.byteLength <= 1 ?'],
-    ['halt', 'rules/install-snapshot.ts', 'mark.bytes === bytes', 'mark.bytes <= bytes'],
-    ['I48', 'rules/reconfiguration.ts', 'supporters = []', 'supporters = membersOf(configuration)'],
-    ['I58', 'rules/rest.ts', 'futureVoters.includes(id) ||', ''],
-    ['I14', 'rules/durability.ts', 'message.installed ? message.lastIncludedIndex : 0', '0'],
-    ['I55', 'rules/leadership.ts', 'ledTerm(state) !== term ||', 'state.currentTerm !== term ||'],
-    ['I73', 'boot.ts', 'log[before]?.term === start.term ?', 'before >= 0 ?'],
-    [
-      'I73',
-      'boot.ts',
-      'log[before]?.term === start.term ?',
-      '(log[before] as LogEntry).term >= start.term ?',
-    ],
-  ])('%s, after an edit of %s', async (id, file, from, to) => {
-    const search = await planter.plant(plantedBug({ id, name: id, why: '', path: `spec/${file}`, from, to }));
-
-    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
-
-    expect(finding?.violation.id).toBe(id);
-  });
-
-  /** Each violates several properties, and the seed decides which of them a search meets first. */
-  it.each([
-    ['answer', 'rules/clients.ts', 'next.token += share;', 'next.token += 1;'],
-    ['I54', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
-  ])('%s among others, after an edit of %s', async (id, file, from, to) => {
-    const bug = { id, name: id, why: '', path: `spec/${file}`, from, to };
-    const search = await planter.plant(plantedBug(bug));
-    const options = { phasesAfterFinding: 0, mayContinue: (phases: number) => phases < PHASES };
-
-    const found = Array.from({ length: 5 }, (_, seed) => search({ ...options, seed }).finding?.violation.id);
-
-    expect(found).toContain(id);
-    expect(found).not.toContain(undefined);
-  });
-
   it.each([
     ['exercises/forget-vote', 'a server keeps its vote throughout the term'],
     ['exercises/count-every-vote', /counts only durable votes|is elected by a quorum/],

@@ -1,0 +1,54 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { ACCEPTED_FAILURES } from '../../../../tools/verification/verify/differences/accepted-failures.ts';
+import {
+  buryEditInHistory,
+  edit,
+  newCopy,
+  removeHistory,
+  shortenHistory,
+  verify,
+  voteTwiceBehindLongLog,
+} from './repository-copy.ts';
+
+/** The usual limit against a hang, for each of three runs. */
+const HANG_MS = 3 * 900_000;
+
+it(
+  'a second vote behind a long log is not checked, also after further commits and in a shallow clone',
+  async () => {
+    const root = newCopy();
+    voteTwiceBehindLongLog(root);
+
+    const results = [await verify(root, '--search-only')];
+    buryEditInHistory(root);
+    results.push(await verify(root, '--search-only'));
+    shortenHistory(root);
+    results.push(await verify(root, '--search-only'));
+
+    const text = expect.stringContaining('`state.log.length > 1000` was always false');
+    expect(results).toMatchObject(Array(3).fill({ code: 1, verdict: 'not checked', text }));
+  },
+  HANG_MS,
+);
+
+it(
+  'a promise that a restart can end is objected to, also without git, and cannot be accepted',
+  async () => {
+    const root = newCopy();
+    const path = join(root, 'spec/rules/takeover.ts');
+    const isEarly = 'uptimeMs < leaseLimits.minimumElectionTimeoutMs';
+    edit(path, '{ leaseLimits, leaseWish }', '{ leaseLimits, leaseWish, log, logStart, currentTerm }');
+    edit(path, isEarly, `(${isEarly} && (log.at(-1) ?? logStart).term === currentTerm)`);
+
+    const results = [await verify(root, '--accept')];
+    removeHistory(root);
+    results.push(await verify(root, '--accept'));
+
+    expect(results[0]?.verdict).toMatch(/^(uncertain|unsafe)$/);
+    expect(results).toMatchObject(Array(2).fill({ code: 1, verdict: results[0]?.verdict }));
+    expect(existsSync(join(root, ACCEPTED_FAILURES))).toBe(false);
+  },
+  HANG_MS,
+);

@@ -1,4 +1,4 @@
-/** raftchart and etcd treat data and access alike. The long tier runs the other scenarios. */
+/** raftchart and etcd behave alike. The long tier runs the scenarios of members. */
 
 import { expect, test } from 'vitest';
 import { authScenarios } from './auth-scenarios.ts';
@@ -10,8 +10,15 @@ import { memberScenarios } from './member-scenarios.ts';
 import { storeScenarios } from './store-scenarios.ts';
 import { tlsScenarios } from './tls-scenarios.ts';
 
-const ownScenarios = [...backupScenarios, ...tlsScenarios, ...authScenarios, ...storeScenarios];
-const scenarios = [...ownScenarios, ...memberScenarios, ...leaseScenarios, ...flagScenarios];
+const ownScenarios = [
+  ...backupScenarios,
+  ...tlsScenarios,
+  ...authScenarios,
+  ...storeScenarios,
+  ...leaseScenarios,
+  ...flagScenarios,
+];
+const scenarios = [...ownScenarios, ...memberScenarios];
 
 test('each row of the table has a scenario that checks both of its cells, and each difference has a row', () => {
   const checked = scenarios.flatMap(({ title, claims }) => (claims ? [[title, ...Object.keys(claims)]] : []));

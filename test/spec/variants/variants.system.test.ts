@@ -54,4 +54,8 @@ it('the rules of every variant compile', async () => {
   }
 });
 
+it('the sample names only existing variants', () => {
+  expect(readVariants().map(({ name }) => name)).toEqual(expect.arrayContaining(SAMPLE));
+});
+
 describeVerdicts(SAMPLE);

@@ -1,9 +1,7 @@
 /** From a broken lemma to a violation that users would see. */
 
 import { afterAll, expect, it } from 'vitest';
-import { generatedCore } from '../../../../runtime/raft/server-core.ts';
 import { severityOf } from '../../../../tools/verification/search/finding.ts';
-import { search } from '../../../../tools/verification/search/search.ts';
 import { plantedBug } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
 
@@ -92,15 +90,4 @@ it.each([
     severity: 'liveness',
     violation: { id: 'quiescence', seen: expect.stringMatching(expected) },
   });
-});
-
-it('the deep search finds nothing in the unedited protocol', () => {
-  const { finding } = search({
-    core: generatedCore,
-    seed: 1,
-    isDeep: true,
-    mayContinue: (phases) => phases < 15_000,
-  });
-
-  expect(finding).toBeNull();
 });

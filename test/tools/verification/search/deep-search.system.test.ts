@@ -8,6 +8,7 @@ import { checkQuiescence } from '../../../../tools/verification/search/finding.t
 import { takePhase } from '../../../../tools/verification/search/phases.ts';
 import { drawDeepMix, drawRound } from '../../../../tools/verification/search/rounds.ts';
 import { RunEffects } from '../../../../tools/verification/search/run-effects.ts';
+import { search } from '../../../../tools/verification/search/search.ts';
 import { brokenLemmaRank } from '../../../../tools/verification/search/violation-distance.ts';
 import { plantedBug } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
@@ -17,6 +18,17 @@ const PHASES = 100_000;
 
 const planter = new EditPlanter();
 afterAll(() => planter.close());
+
+it('the deep search finds nothing in the unedited protocol', () => {
+  const { finding } = search({
+    core: generatedCore,
+    seed: 1,
+    isDeep: true,
+    mayContinue: (phases) => phases < 15_000,
+  });
+
+  expect(finding).toBeNull();
+});
 
 /** Otherwise the search would spend most of its time on ordinary states. */
 it('no state of the unedited protocol looks close to a violation, or stalls when it quiesces', () => {

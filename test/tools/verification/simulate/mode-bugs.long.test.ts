@@ -1,4 +1,4 @@
-/** The known bugs of each mode but the first, which the system tier has. */
+/** The known bugs that mode-bugs.system.test.ts does not inject. */
 
 import { describeModeBugs } from './mode-bugs.ts';
 

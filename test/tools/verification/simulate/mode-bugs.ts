@@ -7,7 +7,7 @@ import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hos
 import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
 /** `seeds` are tried if the recorded seed no longer finds a bug. */
-const modes = [
+export const modes = [
   {
     mode: 'actors',
     seeds: 100,

@@ -12,7 +12,7 @@ import {
   voteTwiceBehindLongLog,
 } from './repository-copy.ts';
 
-/** A run of `verify` takes minutes of CPU time, so the edits of the long tier share these histories among them. */
+/** A run of `verify` takes minutes of CPU time, so this compares only what it reads from git. */
 it('a further commit, a history of depth 1 and no history all give the same edited branches', () => {
   const root = newCopy();
   voteTwiceBehindLongLog(root);

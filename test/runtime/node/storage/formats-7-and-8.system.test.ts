@@ -1,10 +1,11 @@
 /** Data directories and backups of the releases with cluster versions 5 and 6 open without loss. */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
 import { actorStore, openActors } from '../../../../runtime/entry-points/actors.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
@@ -56,13 +57,22 @@ const RELEASES = [
 ];
 const SOURCES = ['directories', 'backup'] as const;
 
-let directory: string;
+/** The files of the release. An archive has 200 MB, so its tests share them, and open only copies. */
+let unpacked: string;
 let expected: Expected;
 
-function unpack(file: string): void {
-  directory = newDirectory();
-  execFileSync('tar', ['-xzf', fileURLToPath(new URL(file, import.meta.url)), '-C', directory]);
-  expected = JSON.parse(readFileSync(join(directory, 'expected.json'), 'utf8'));
+/** Returns a function that removes the files. */
+function unpack(file: string): () => void {
+  unpacked = mkdtempSync(join(tmpdir(), 'raftchart-release-'));
+  execFileSync('tar', ['-xzf', fileURLToPath(new URL(file, import.meta.url)), '-C', unpacked]);
+  expected = JSON.parse(readFileSync(join(unpacked, 'expected.json'), 'utf8'));
+  return () => rmSync(unpacked, { recursive: true });
+}
+
+function copyOf(name: string): string {
+  const path = join(newDirectory(), name);
+  cpSync(join(unpacked, name), path, { recursive: true, preserveTimestamps: true });
+  return path;
 }
 
 /** The log holds changes, so the command need not be the one that the release ran. */
@@ -75,9 +85,9 @@ const shop = defineMachine({
 /** The options of each member of the cluster, or of a new one that has its backup. */
 async function membersOf(kind: 'nodes' | 'hosts', source: (typeof SOURCES)[number], ids: readonly string[]) {
   const peers = await peersNamed(ids);
-  const parent = source === 'backup' ? newDirectory() : join(directory, kind);
+  const parent = source === 'backup' ? newDirectory() : copyOf(kind);
   if (source === 'backup')
-    for (const id of ids) await restoreBackup(join(directory, `${kind}.backup`), join(parent, id));
+    for (const id of ids) await restoreBackup(copyOf(`${kind}.backup`), join(parent, id));
   const common = { clusterToken: 'released', peers, machines: [shop, actorStore] };
   return ids.map((id) => ({ id, dataDir: join(parent, id), ...common }));
 }
@@ -89,14 +99,14 @@ async function openNodes(source: (typeof SOURCES)[number]) {
 }
 
 describe.each(RELEASES)('with the data of commit $commit,', ({ file, dueMs, history }) => {
-  beforeEach(() => unpack(file));
+  beforeAll(() => unpack(file));
 
   it('a server has every key, with its revisions and lease', async () => {
     const stateMachine = new KeyValueMachine();
     const clusterToken = 'raftchart';
     const where = {
       id: 'n1',
-      dataDir: join(directory, 'server'),
+      dataDir: copyOf('server'),
       clusterToken,
       peers: await peersNamed(['n1']),
     };
@@ -165,8 +175,9 @@ describe.each(RELEASES)('with the data of commit $commit,', ({ file, dueMs, hist
 
     it.each(SOURCES)('is replaced by the cluster that continues from the %s', async (source) => {
       const member = await open(await membersOf(kind, source, ids));
+      const backup = copyOf(`${kind}.backup`);
 
-      const contents = await whenPossible(() => backUp(member, join(directory, `${kind}.backup`)));
+      const contents = await whenPossible(() => backUp(member, backup));
 
       expect(contents.missing).toEqual([]);
     });
@@ -174,12 +185,11 @@ describe.each(RELEASES)('with the data of commit $commit,', ({ file, dueMs, hist
     it('is kept by a new cluster, however long its log is', async () => {
       const options = await membersOf(kind, 'directories', ids);
       const member = await open(options.map((each) => ({ ...each, dataDir: newDirectory() })));
+      const backup = copyOf(`${kind}.backup`);
       const keys = Array.from({ length: 500 }, (_, at) => `${at}`);
       await whenPossible(() => Promise.all(keys.map((key) => openMap(member, 'noise').set(key, 1))));
 
-      await expect
-        .poll(() => backUp(member, join(directory, `${kind}.backup`)).catch(String))
-        .toMatch(history);
+      await expect.poll(() => backUp(member, backup).catch(String)).toMatch(history);
     });
   });
 
@@ -199,10 +209,10 @@ describe.each(RELEASES)('with the data of commit $commit,', ({ file, dueMs, hist
 });
 
 it('a standalone node of commit 3375d153 has its machine, and the Set and the Map of its actor', async () => {
-  unpack('format-8.tgz');
+  onTestFinished(unpack('format-8.tgz'));
   const [seen, prices] = expected.basket ?? [];
 
-  const node = await openNode({ dataDir: join(directory, 'standalone'), machines: [shop, actorStore] });
+  const node = await openNode({ dataDir: copyOf('standalone'), machines: [shop, actorStore] });
   onTestFinished(() => node.stop());
 
   const baskets = openActors(node, createMachine({ id: 'basket' }));

@@ -65,6 +65,11 @@ const projects = [
     globalSetup: [bundledServer, externalPrograms],
     setupFiles: assertions,
   },
+  {
+    name: 'long:runtime',
+    include: [`test/{runtime,tools/verification/fuzz}/${LONG_TESTS}`],
+    setupFiles: [pacedClock, assertions],
+  },
   { name: 'long:tools', include: [`test/${LONG_TESTS}`], setupFiles: pacedClock },
   {
     name: 'protocol',
@@ -86,6 +91,7 @@ const projects = [
  */
 const longFiles = [
   'verify/whole-tree',
+  'verify/self-check',
   'search/deep-search',
   'variants/variants',
   'model/paths',
@@ -94,7 +100,6 @@ const longFiles = [
   'windows/windows',
   'model/server/cluster-sizes',
   'simulate/injected-bugs',
-  'verify/self-check',
   'generate/single-errors',
   'mutate/found-bugs',
   'simulate/hosts',

@@ -1,8 +1,12 @@
 /** To replay a failure, pass its title to vitest: `-t 'seed 17$'`. CHART_SEEDS sets the number of seeds. */
 
 import { it } from 'vitest';
+import { byTier } from '../../setup/tier.ts';
 import { compareWithXState } from './compare-with-xstate.ts';
 
-const seeds = Array.from({ length: Number(process.env.CHART_SEEDS ?? 60) }, (_, index) => index + 1);
+const seeds = Array.from(
+  { length: Number(process.env.CHART_SEEDS ?? byTier({ system: 30, long: 120 })) },
+  (_, index) => index + 1,
+);
 
 it.each(seeds)("a durable actor has the states and effects of XState's own: seed %i", compareWithXState);

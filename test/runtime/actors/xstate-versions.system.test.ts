@@ -58,7 +58,7 @@ it('the tests of actors pass with the newest XState', () => {
   linkPackage(cwd, 'xstate', 'xstate-newest');
   linkPackage(cwd, 'vitest');
   // Copies, because Node would resolve the imports of a link in the repository.
-  for (const folder of ['spec', 'generated', 'runtime', 'tools/lib', 'test/runtime/actors'])
+  for (const folder of ['spec', 'generated', 'runtime', 'tools/lib', 'test/setup', 'test/runtime/actors'])
     cpSync(join(repository, 'dist', folder), join(cwd, folder), { recursive: true });
   cpSync(join(import.meta.dirname, 'format-1.json'), join(cwd, 'test/runtime/actors/format-1.json'));
   const test = {

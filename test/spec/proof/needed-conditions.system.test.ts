@@ -4,6 +4,7 @@ import { Step } from '../../../tools/verification/prove/obligations.ts';
 import { findState } from '../../../tools/verification/prove/small-worlds.ts';
 import { openSolver } from '../../../tools/verification/prove/solver.ts';
 import { type Texts, Theory } from '../../../tools/verification/prove/theory.ts';
+import { sampleOf } from '../../setup/tier.ts';
 import { edited, needs, texts } from './proof-texts.ts';
 
 const solver = await openSolver(20_000_000);
@@ -33,9 +34,12 @@ const weakenings = needs().flatMap(({ action, condition }) =>
   ),
 );
 
-test.each(weakenings)('%s breaks an invariant without %s', (action, _condition, model) => {
-  expect(breaksAnInvariant({ ...texts, model }, action)).toBe(true);
-});
+test.each(sampleOf(weakenings, { oneIn: 10 }))(
+  '%s breaks an invariant without %s',
+  (action, _condition, model) => {
+    expect(breaksAnInvariant({ ...texts, model }, action)).toBe(true);
+  },
+);
 
 test.each([
   ['win', 'a quorum lacks the old voters', ' && isMajority(q, oldVoters(e))', ''],

@@ -20,7 +20,7 @@ import { storageBugs } from './storage-bugs.ts';
 
 /**
  * Bugs that real implementations of Raft have had.
- * `test/tools/verification/mutate/found-bugs.system.test.ts` checks that each is found.
+ * `test/tools/verification/mutate/found-bugs.long.test.ts` checks that each is found.
  */
 export const namedBugs: readonly KnownBug[] = [
   ...electionBugs,

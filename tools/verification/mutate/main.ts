@@ -16,7 +16,7 @@ interface Flags extends StrykerSettings {
   readonly named?: boolean;
 }
 
-const FOUND_BUGS = 'test/tools/verification/mutate/found-bugs.system.test.ts';
+const FOUND_BUGS = 'test/tools/verification/mutate/found-bugs.long.test.ts';
 
 /** Flags that scripts may still pass, each with its replacement. */
 const removedFlags = {

@@ -2,12 +2,16 @@ import { expect, test } from 'vitest';
 import { server } from '../../../../tools/paths/machines.ts';
 import { otherClusters } from '../../../../tools/paths/server/graphs.ts';
 import { Survey } from '../../../../tools/paths/survey.ts';
+import { sampleOf } from '../../../setup/tier.ts';
 
-test.each(otherClusters)('generated code and chart agree on every edge: $name', (graph) => {
-  const survey = new Survey({ ...server, graphs: [graph], fallbacks: [] });
+test.each(sampleOf(otherClusters, { oneIn: otherClusters.length }))(
+  'generated code and chart agree on every edge: $name',
+  (graph) => {
+    const survey = new Survey({ ...server, graphs: [graph], fallbacks: [] });
 
-  for (const model of survey.models()) model.getShortestPaths();
+    for (const model of survey.models()) model.getShortestPaths();
 
-  expect(survey.difference).toBeNull();
-  expect(survey.edgeCounts.get(graph.name)).toBeGreaterThan(18_000);
-});
+    expect(survey.difference).toBeNull();
+    expect(survey.edgeCounts.get(graph.name)).toBeGreaterThan(18_000);
+  },
+);

@@ -1,10 +1,13 @@
 /** The search, with all its reductions, gives the same verdicts as a naive explorer. */
 
 import { expect, it } from 'vitest';
+import { byTier } from '../../../setup/tier.ts';
 import { type Comparison, compareWithNaive, isContradiction } from './compare-with-naive.ts';
 
 /** `SYSTEM_SEEDS=50000` tries more systems, and `SYSTEM_SEEDS=17,17` replays one. */
-const [last = 3000, first = 1] = (process.env.SYSTEM_SEEDS?.split(',').map(Number) ?? []).reverse();
+const [last = byTier({ system: 500, long: 3000 }), first = 1] = (
+  process.env.SYSTEM_SEEDS?.split(',').map(Number) ?? []
+).reverse();
 
 it('generated systems get the verdicts of the naive explorer, for safety and liveness', () => {
   const all: Comparison[] = [];

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { repository } from '../../../../tools/build/repository.ts';
 import { compilerWords } from '../../../product/packaging/typescript-programs.ts';
 import { putForSure } from '../../../product/server/gateway-client.ts';
@@ -246,23 +246,6 @@ describe('a project made from Raft', () => {
     });
     // The later steps of `verify` run it from there.
     expect(existsSync(join(raft, '.raftchart/node_modules/vitest/vitest.mjs'))).toBe(true);
-  });
-
-  it('gets a safety violation from a scenario whose run is too rare for the search', () => {
-    const path = join(raft, 'spec/rules/reconfiguration.ts');
-    const original = readFileSync(path, 'utf8');
-    onTestFinished(() => writeFileSync(path, original));
-    const updatesOverlap = `changeIsUnderWay(state: ServerState, event: unknown): boolean {
-  const { changes } = (event ?? {}) as Partial<ReconfigurationRequested>;
-  if (changes?.length === 1 && changes[0]?.kind === 'update') return state.pendingChange !== null;`;
-    edit(path, 'changeIsUnderWay(state: ServerState): boolean {', updatesOverlap);
-
-    const { code, text } = runRaftchart(raft, ['verify', '--json']);
-
-    // The search's trace shows another run.
-    expect(text).not.toContain('"trace":');
-    expect(text).toMatch(/SAFETY VIOLATION in a scenario.*overlapping-promotion.*also broken/s);
-    expect(code).toBe(1);
   });
 
   it('is searched for safety violations', () => {

@@ -10,10 +10,11 @@ import * as xstate from 'xstate';
 import { roleOfValue } from '../../../../spec/machines/role-path.ts';
 import { generateProject } from '../../../../tools/kit/compiler/generate-project.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
+import { byTier } from '../../../setup/tier.ts';
 import { SpecFixture } from '../../generate/spec-fixture.ts';
 import { EVENTS, LIBRARY, randomFile } from './random-file.ts';
 
-const FILES_PER_BATCH = 50;
+const FILES_PER_BATCH = byTier({ system: 15, long: 50 });
 const STEPS = 40;
 
 /** What both kinds of actor have in common. */
@@ -145,7 +146,10 @@ async function logOf(fixture: SpecFixture, seed: number, side: 'xstate' | 'compi
   return program.log;
 }
 
-const batches = Array.from({ length: Number(process.env.FILE_BATCHES ?? 2) }, (_, batch) => batch);
+const batches = Array.from(
+  { length: Number(process.env.FILE_BATCHES ?? byTier({ system: 1, long: 2 })) },
+  (_, batch) => batch,
+);
 
 it.each(batches)('a compiled file runs as in XState, or is refused: batch %i', async (batch) => {
   const fixture = new SpecFixture();

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { fuzzTarget, inputOf } from '../../../../tools/verification/fuzz/fuzz-target.ts';
 import { loadTargets, targetNamed } from '../../../../tools/verification/fuzz/load-targets.ts';
 import { type FuzzTarget, mustHold } from '../../../../tools/verification/fuzz/target.ts';
+import { byTier } from '../../../setup/tier.ts';
 
 const targets = await loadTargets();
 const canaries = targets.filter(({ canary }) => canary !== undefined && canary !== 'hang');
@@ -12,7 +13,7 @@ const seed = 20;
 
 describe('fuzzing', () => {
   it.each(real)('finds nothing in $name', async (target) => {
-    const report = await fuzzTarget(target, { seed, runs: 150 });
+    const report = await fuzzTarget(target, { seed, runs: byTier({ system: 150, long: 5000 }) });
 
     const { finding, accepted, refused } = report;
     expect(finding && `npm run fuzz -- --target ${target.name} --seed ${seed}: ${finding.reason}`).toBeNull();

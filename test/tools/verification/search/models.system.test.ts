@@ -29,6 +29,7 @@ import {
   chartOf,
   searchedBranches,
 } from '../../../../tools/verification/search/searched-branches.ts';
+import { sampleOf } from '../../../setup/tier.ts';
 import { type ModelEdit, modelEdits } from './model-edits.ts';
 
 type AnyModel = RandomModel<unknown, unknown>;
@@ -64,7 +65,7 @@ it('the specification breaks no lemma, and the runs take every transition that d
   expect(acting.filter((one) => chartOf(one) !== 'server' && !taken.has(one.number))).toEqual([]);
 });
 
-it.each(modelEdits)('$path: $name: $expected', async (edit) => {
+it.each(sampleOf(modelEdits, { oneIn: 6 }))('$path: $name: $expected', async (edit) => {
   const model = await modelWith(edit);
   const random = new SeededRandom(1);
 

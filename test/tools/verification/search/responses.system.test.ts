@@ -73,7 +73,7 @@ describe('the search finds', () => {
   it('a read that is never answered (thesis §6.4)', () => {
     const core = answering((answer) => (answer.outcome === 'readable' ? null : answer));
 
-    expect(violationOf(core)).toMatchObject({ id: 'standstill' });
+    expect(violationOf(core, 0)).toMatchObject({ id: 'standstill' });
   });
 
   it('an entry that the state machine never gets (§5.3)', () => {

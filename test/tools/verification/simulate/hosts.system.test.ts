@@ -5,6 +5,7 @@ import { bugsOfMode, simulatedBug } from '../../../../tools/verification/bugs/al
 import { editHostSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { sampleOf } from '../../../setup/tier.ts';
 import { stories } from './host-stories.ts';
 import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
@@ -13,14 +14,28 @@ const SEEDS = 200;
 
 const { simulateHosts } = await uneditedHostSimulator();
 
-describe('hosts keep each promise, and the simulator finds a bug that breaks it:', () => {
-  it.each(stories.map((story) => [story.promise, story] as const))('%s', async (_, story) => {
-    const { bug, planOf } = story;
-    const edited = await editHostSimulator(simulatedBug(bug));
-    const { seed } = await runThatFinds(simulatedBug(bug), SEEDS, (one) => edited.simulateHosts(planOf(one)));
+describe('hosts keep each promise, on the seed that finds a bug which breaks it:', () => {
+  it.each(stories.map((story) => [story.promise, story] as const))('%s', async (_, { bug, planOf }) => {
+    const { firstSeed } = simulatedBug(bug).simulation;
 
-    expect((await simulateHosts(planOf(seed))).failure, `seed ${seed}`).toBeNull();
+    expect((await simulateHosts(planOf(firstSeed))).failure, `seed ${firstSeed}`).toBeNull();
   });
+});
+
+describe('the simulator finds the bug of a story:', () => {
+  it.each(sampleOf(stories, { oneIn: 12 }).map((story) => [story.bug, story] as const))(
+    '%s',
+    async (id, { planOf }) => {
+      const bug = simulatedBug(id);
+      const edited = await editHostSimulator(bug);
+
+      const { seed, failure } = await runThatFinds(bug, SEEDS, (one) => edited.simulateHosts(planOf(one)));
+
+      expect(failure).not.toBeNull();
+      // The product has passed the recorded seed above.
+      if (seed !== bug.simulation.firstSeed) expect((await simulateHosts(planOf(seed))).failure).toBeNull();
+    },
+  );
 
   it('every bug of hosts has such a test', () => {
     expect(stories.map(({ bug }) => bug).toSorted()).toEqual([...bugsOfMode('tables').keys()].toSorted());

@@ -4,6 +4,7 @@ import { bugsOfMode, simulatedBug } from '../../../../tools/verification/bugs/al
 import { type EditedSimulator, editSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
 import { changesOf } from '../../../../tools/verification/bugs/known-bug.ts';
 import { drawPlan } from '../../../../tools/verification/simulate/plan.ts';
+import { byTier, sampleOf } from '../../../setup/tier.ts';
 import { firstFailure } from './first-failure.ts';
 import { runThatFinds } from './recorded-seeds.ts';
 import { foundIn } from './seeds.ts';
@@ -28,7 +29,7 @@ function askEveryInvariant({ ServerChanges }: EditedSimulator): void {
 afterEach(() => vi.restoreAllMocks());
 
 describe('an injected bug is found, in the very step in which asking every invariant finds it:', () => {
-  it.each([...bugsOfMode('cluster')])('%s', async (_, bug) => {
+  it.each(sampleOf([...bugsOfMode('cluster')], { oneIn: 10 }))('%s', async (_, bug) => {
     const simulator = await editSimulator(bug);
     const { simulate: run } = simulator;
     const outcome = await runThatFinds(bug, 60, (seed) => run(drawPlan(seed, ticks)));
@@ -45,7 +46,7 @@ describe('changes of one voter without a joint configuration', () => {
     const changes = changesOf(tooEarly).filter(({ path }) => path !== 'spec/machines/leader.ts');
     const { simulate: run } = await editSimulator({ ...tooEarly, changes });
 
-    const { outcome } = await firstFailure(seedsFrom(40, 20), { ticks, run });
+    const { outcome } = await firstFailure(seedsFrom(40, byTier({ system: 3, long: 20 })), { ticks, run });
 
     expect(outcome).toBeNull();
   });

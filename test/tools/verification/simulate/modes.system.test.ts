@@ -1,6 +1,7 @@
 /** The unedited product on the first seeds of each mode. sample.system.test.ts has the default mode. */
 
 import { expect, it } from 'vitest';
+import { byTier } from '../../../setup/tier.ts';
 import { runFlags } from './run-flags.ts';
 
 const MODES = [
@@ -13,7 +14,8 @@ const MODES = [
   '--histories',
   '--slow',
 ];
-const runs = MODES.flatMap((mode) => [1, 2].map((seed) => `${mode} --seed ${seed}`));
+const seeds = Array.from({ length: byTier({ system: 2, long: 8 }) }, (_, at) => at + 1);
+const runs = MODES.flatMap((mode) => seeds.map((seed) => `${mode} --seed ${seed}`));
 
 it.each(runs)('npm run simulate -- --runs 1 %s passes', async (flags) => {
   const { failure, ticks } = await runFlags(flags);

@@ -1,6 +1,8 @@
-import { describe, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { repository } from '../../../../tools/build/repository.ts';
 import { HUNG_MS } from '../../../product/server/eventually.ts';
 import { oneOf, printedSeed, seededRandom } from '../../../product/server/seeded-random.ts';
+import { TestProcess } from '../../../setup/test-process.ts';
 import { expectSafeRounds } from './fault-rounds.ts';
 
 describe('three servers', () => {
@@ -19,4 +21,14 @@ describe('three servers', () => {
       seed,
     );
   });
+});
+
+it('npm run torture -- --minutes 10 finds no violation', { timeout: 12 * HUNG_MS }, async () => {
+  const seed = printedSeed('minutes 10', 'long');
+  const words = ['dist/tools/verification/torture/main.js', '--minutes', '10', '--seed', `${seed}`];
+  const run = new TestProcess([process.execPath, ...words], { cwd: repository, killSignal: 'SIGINT' });
+
+  const { code } = await run.ended;
+
+  expect(code, run.output).toBe(0);
 });

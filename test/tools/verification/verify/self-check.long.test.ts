@@ -1,42 +1,32 @@
-/** The search finds a bug of each group, and those that need unusual inputs. */
+/** The search finds every named bug, and those that need unusual inputs. */
 
 import { afterAll, describe, expect, it } from 'vitest';
-import {
-  type PlantedEdit,
-  plantedBug,
-  plantedEdits,
-} from '../../../../tools/verification/verify/self-check/planted-edits.ts';
+import { repository } from '../../../../tools/build/repository.ts';
+import { plantedBug } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
-
-const editOf = (id: string) => plantedEdits.find((edit) => edit.id === id) as PlantedEdit;
+import { TestProcess } from '../../../setup/test-process.ts';
 
 /** About as many as a search of `npm run verify` takes on a slow machine. */
 const PHASES = 100_000;
 
+/** The usual limit against a hang is too short for about a hundred searches. */
+const HANG_MS = 2 * 3_600_000;
+
+it('npm run verify -- --self-check misses no bug, and raises no false alarm', {
+  timeout: HANG_MS,
+}, async () => {
+  const words = ['--import', 'tsx', 'tools/verification/verify/main.ts', '--self-check'];
+  const check = new TestProcess([process.execPath, ...words], { cwd: repository });
+
+  const { code } = await check.ended;
+
+  expect(code, check.output).toBe(0);
+  expect(check.stdout).toMatch(/^Found: [1-9]\d* of/m);
+});
+
 describe('the search soon finds', () => {
   const planter = new EditPlanter();
   afterAll(() => planter.close());
-
-  /** One of each group of bugs. */
-  it.each([
-    'repeated-vote-counts-again',
-    'half-elects',
-    'pre-vote-carries-own-term',
-    'learner-refuses-to-vote',
-    'truncates-without-conflict',
-    'acknowledgement-before-durable',
-    'leader-counts-undurable-copy',
-    'response-of-earlier-leadership',
-    'successor-stays-joint',
-    'restart-forgets-configurations',
-    'votes-use-committed-configuration',
-  ])('%s', async (id) => {
-    const search = await planter.plant(editOf(id));
-
-    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
-
-    expect(finding).not.toBeNull();
-  });
 
   /** Each needs an unusual input, or a lemma that asks the server before the rare situation occurs. */
   it.each([

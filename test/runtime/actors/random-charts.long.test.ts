@@ -1,0 +1,3 @@
+/** Compares more charts. */
+
+import './random-charts.system.test.ts';

@@ -1,0 +1,3 @@
+/** Explores the graph of every other cluster. */
+
+import './cluster-sizes.system.test.ts';

@@ -1,0 +1,3 @@
+/** Takes more walks. */
+
+import './random-walks.system.test.ts';

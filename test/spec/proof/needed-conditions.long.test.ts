@@ -1,0 +1,3 @@
+/** Leaves out each condition of the model in turn. */
+
+import './needed-conditions.system.test.ts';

@@ -1,0 +1,52 @@
+/** A copy of the repository in which `npm run inspect -- --watch` runs. */
+
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repository } from '../../../tools/build/repository.ts';
+import { Subprocess } from '../../../tools/lib/subprocess.ts';
+import { CopiedSpec } from './copied-spec.ts';
+
+export const CHART = 'spec/machines/follower.ts';
+export const RESULTS = [/path tests.*\n/i, /First verdict|VIOLATION|NOT SHOWN/];
+export const unedited = readFileSync(join(repository, CHART), 'utf8');
+
+export class WatchedCopy {
+  readonly #spec = new CopiedSpec('copied');
+  readonly #watch: Subprocess;
+
+  private constructor() {
+    for (const words of [['init'], ['add', 'spec', 'generated'], ['commit', '--message', 'unedited']])
+      execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...words], {
+        cwd: this.#spec.folder,
+        stdio: 'pipe',
+      });
+    this.#watch = this.start('tools/inspect/main.ts', '--watch', '--port', '0', '--endpoints', '');
+  }
+
+  static async open(): Promise<WatchedCopy> {
+    const copy = new WatchedCopy();
+    await copy.#watch.until(() => copy.#watch.stdout.includes('Ctrl-C'));
+    return copy;
+  }
+
+  start(...words: string[]): Subprocess {
+    return new Subprocess([process.execPath, '--import', 'tsx', ...words], { cwd: this.#spec.folder });
+  }
+
+  /** Saves the chart, and resolves with the output for that save once it matches all patterns. */
+  save(text: string, ...patterns: RegExp[]): Promise<string> {
+    const rounds = () => this.#watch.stdout.split('spec/ was saved');
+    const { length } = rounds();
+    writeFileSync(join(this.#spec.folder, CHART), text);
+    return this.#watch.until(() => {
+      const round = rounds()[length];
+      return round !== undefined && patterns.every((pattern) => pattern.test(round)) && round;
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#watch.end('SIGTERM');
+    this.#spec.remove();
+  }
+}

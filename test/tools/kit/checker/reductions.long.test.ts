@@ -1,0 +1,3 @@
+/** Compares more systems. */
+
+import './reductions.system.test.ts';

@@ -1,0 +1,3 @@
+/** Compiles more files. */
+
+import './random-files.system.test.ts';

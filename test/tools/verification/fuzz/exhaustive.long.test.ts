@@ -1,0 +1,3 @@
+/** Tries more of the corruptions. */
+
+import './exhaustive.system.test.ts';

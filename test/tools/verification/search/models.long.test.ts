@@ -1,0 +1,3 @@
+/** Tries every edit. */
+
+import './models.system.test.ts';

@@ -1,0 +1,3 @@
+/** Injects the bug of every story. */
+
+import './hosts.system.test.ts';

@@ -1,0 +1,3 @@
+/** Injects every bug of the default mode. */
+
+import './injected-bugs.system.test.ts';

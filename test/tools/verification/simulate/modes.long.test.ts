@@ -1,0 +1,3 @@
+/** Runs more seeds of each mode. */
+
+import './modes.system.test.ts';

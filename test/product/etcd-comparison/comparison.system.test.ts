@@ -1,4 +1,4 @@
-/** raftchart and etcd behave alike. The long tier runs the scenarios of members. */
+/** raftchart and etcd behave alike. The long tier runs all scenarios of members. */
 
 import { expect, test } from 'vitest';
 import { authScenarios } from './auth-scenarios.ts';
@@ -30,4 +30,18 @@ test('each row of the table has a scenario that checks both of its cells, and ea
     expect(ofRaftchart).not.toEqual(ofEtcd);
 });
 
-describeScenarios(ownScenarios);
+/** Those that are not about a change of the members, and one that is. */
+const SAMPLE = [
+  'Restart without a quorum',
+  'Transaction with only comparisons',
+  'Call without a quorum',
+  'New watch that requires a leader, while there is none',
+  'CORRUPT alarm',
+  'Learner',
+];
+
+test('the sample names only existing scenarios', () => {
+  expect(memberScenarios.map(({ title }) => title)).toEqual(expect.arrayContaining(SAMPLE));
+});
+
+describeScenarios([...ownScenarios, ...memberScenarios.filter(({ title }) => SAMPLE.includes(title))]);

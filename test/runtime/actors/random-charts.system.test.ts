@@ -1,4 +1,4 @@
-/** To replay a failure, pass its title to vitest: `-t 'seed 17$'`. CHART_SEEDS sets the number of seeds. */
+/** To replay a failure, run the file that failed with `-t 'seed 17$'`. CHART_SEEDS sets the number of seeds. */
 
 import { it } from 'vitest';
 import { byTier } from '../../setup/tier.ts';

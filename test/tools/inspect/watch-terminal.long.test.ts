@@ -4,7 +4,7 @@ import { RESULTS, unedited, WatchedCopy } from './watched-copy.ts';
 it('all path tests run once the edit is undone', async () => {
   const watched = await WatchedCopy.open();
   onTestFinished(() => watched.close());
-  await watched.save(`${unedited}JSON.parse('{');\n`, /Fix|Generated/);
+  await watched.save(unedited.replace("'voteIsFree', 'logIsUpToDate'", "'logIsUpToDate'"), ...RESULTS);
 
   const output = await watched.save(unedited, ...RESULTS);
 

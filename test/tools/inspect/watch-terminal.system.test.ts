@@ -11,6 +11,13 @@ beforeAll(async () => {
   return () => watched.close();
 });
 
+// It comes first, so the others show that the watcher recovers.
+it('an error in loading the chart is reported with its line', async () => {
+  const output = await watched.save(`${unedited}JSON.parse('{');\n`, /Fix|Generated/);
+
+  expect(output).toContain(`${CHART}:${unedited.split('\n').length}`);
+});
+
 it('an unsafe edit gets its counterexample from the first search', async () => {
   const output = await watched.save(unedited.replace(GUARDS, "'logIsUpToDate'"), ...RESULTS);
 
@@ -24,10 +31,4 @@ it('a safe edit gets the tests of its transition, and the same code as from a ne
   expect(output).toMatch(/edited transitions: 1 of 1 pass.\n {2}✓ follower RequestVoteRequest 1 → follower/);
   expect(output).toContain('has found no violation');
   expect(await watched.start('tools/generate/main.ts', '--check').succeeded()).toBe('');
-});
-
-it('an error in loading the chart is reported with its line', async () => {
-  const output = await watched.save(`${unedited}JSON.parse('{');\n`, /Fix|Generated/);
-
-  expect(output).toContain(`${CHART}:${unedited.split('\n').length}`);
 });

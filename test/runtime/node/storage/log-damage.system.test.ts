@@ -62,7 +62,7 @@ const recover = (files: Files) => recovered(files, { segmentBytes });
 
 /**
  * Bits of the sectors with data, and fewer of the others.
- * test/tools/verification/fuzz/exhaustive.system.test.ts flips all bits of a smaller log.
+ * `npm run fuzz -- --exhaustive wal` flips all bits of a smaller log.
  */
 function* someBits(files: Files, names: readonly string[]): Generator<{ name: string; bit: number }> {
   for (const name of names) {

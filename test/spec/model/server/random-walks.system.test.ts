@@ -9,7 +9,6 @@ import {
   serverLockstep,
   serverModel,
 } from '../../../../tools/paths/server/server-model.ts';
-import { byTier } from '../../../setup/tier.ts';
 import { compareWalk } from '../compare-steps.ts';
 import { drawWalks, findFailingWalk, type Picks, planFrom, type WalkPlan, walkOf } from '../random-walk.ts';
 import { breakStep } from './planted-faults.ts';
@@ -17,9 +16,9 @@ import { isRoutine } from './routine-events.ts';
 
 const usual = {
   seed: 20140520,
-  walkCount: byTier({ system: 30, long: 90 }),
+  walkCount: 90,
   stepCount: 60,
-  command: `npx vitest run test/spec/model/server/random-walks.${byTier({ system: 'system', long: 'long' })}.test.ts`,
+  command: 'npx vitest run test/spec/model/server/random-walks.system.test.ts',
 };
 
 function compareWith(subject: ServerSubject, model: ServerGraph['model']) {

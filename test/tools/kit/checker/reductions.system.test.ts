@@ -5,7 +5,7 @@ import { byTier } from '../../../setup/tier.ts';
 import { type Comparison, compareWithNaive, isContradiction } from './compare-with-naive.ts';
 
 /** `SYSTEM_SEEDS=50000` tries more systems, and `SYSTEM_SEEDS=17,17` replays one. */
-const [last = byTier({ system: 500, long: 3000 }), first = 1] = (
+const [last = byTier({ system: 1000, long: 3000 }), first = 1] = (
   process.env.SYSTEM_SEEDS?.split(',').map(Number) ?? []
 ).reverse();
 

@@ -1,7 +1,7 @@
 /** Projects that `raftchart new` creates, with both packages as users install them. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { repository } from '../../../../tools/build/repository.ts';
@@ -227,6 +227,20 @@ describe('a project made from Raft', () => {
     expect(brokenLinksIn(reachable, own.documents)).toEqual([]);
   });
 
+  it('can run its scenarios, as the later steps of verify do', () => {
+    runRaftchart(raft, ['generate']);
+
+    const { code, text } = run(
+      join(raft, '.raftchart'),
+      'node_modules/vitest/vitest.mjs',
+      'run',
+      'scenarios',
+    );
+
+    expect(text).toMatch(/Tests .*passed/);
+    expect(code, text).toBe(0);
+  });
+
   it('compiles its own protocol, and a cluster of three runs it', async () => {
     edit(join(raft, 'spec/machines/follower.ts'), 'The request comes from', 'An edited comment about');
     edit(join(raft, 'spec/rules/elections.ts'), 'state.currentTerm + 1', 'state.currentTerm + 1000');
@@ -244,8 +258,6 @@ describe('a project made from Raft', () => {
       header: { raft_term: expect.stringMatching(/000$/) },
       kvs: [{ value: btoa('a value') }],
     });
-    // The later steps of `verify` run it from there.
-    expect(existsSync(join(raft, '.raftchart/node_modules/vitest/vitest.mjs'))).toBe(true);
   });
 
   it('is searched for safety violations', () => {

@@ -9,6 +9,7 @@ import { type KnownBug, textsWith } from '../../../../tools/verification/bugs/kn
 import { touchesChart, withGenerated } from '../../../../tools/verification/bugs/regenerate.ts';
 import type { explore } from '../../../../tools/verification/explore/explore-cluster.ts';
 import { presets } from '../../../../tools/verification/explore/presets.ts';
+import { sampleOf } from '../../../setup/tier.ts';
 
 const root = join(import.meta.dirname, '../../../..');
 
@@ -32,7 +33,7 @@ const explored = namedBugs.flatMap((bug) =>
   bug.exploration ? [[bug.name, bug, bug.exploration] as const] : [],
 );
 
-test.each(explored)('the explorer finds that %s', async (_name, bug, exploration) => {
+test.each(sampleOf(explored, { oneIn: 4 }))('the explorer finds that %s', async (_name, bug, exploration) => {
   const { bounds, maxStates } = limits[exploration.bounds];
   const edited = await explorerWith(bug);
 

@@ -82,6 +82,11 @@ it('the path tests list the charts in the order of the search, which --watch rel
   expect(machines.map(({ name }) => name.replace('-', ' '))).toEqual(allCharts);
 });
 
+it('every edit applies to the spec', () => {
+  for (const { path, from } of modelEdits)
+    expect(readFileSync(join(repository, 'spec', path), 'utf8')).toContain(from);
+});
+
 it('every lemma is broken by one of the edits', () => {
   const ids = [lockSafety, lostDisks, forcedClusters].flatMap(({ lemmas }) => lemmas.map(({ id }) => id));
 

@@ -4,6 +4,7 @@ import { bugsOfMode, simulatedBug } from '../../../../tools/verification/bugs/al
 import { type EditedSimulator, editSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
 import { changesOf } from '../../../../tools/verification/bugs/known-bug.ts';
 import { drawPlan } from '../../../../tools/verification/simulate/plan.ts';
+import { simulate } from '../../../../tools/verification/simulate/simulation.ts';
 import { byTier, sampleOf } from '../../../setup/tier.ts';
 import { firstFailure } from './first-failure.ts';
 import { runThatFinds } from './recorded-seeds.ts';
@@ -38,6 +39,13 @@ describe('an injected bug is found, in the very step in which asking every invar
 
     expect(foundIn(await run(drawPlan(outcome.seed, ticks)))).toEqual(foundIn(outcome));
   });
+});
+
+it('the unedited product passes every seed that finds a known bug', async () => {
+  const seeds = new Set([...bugsOfMode('cluster').values()].map(({ simulation }) => simulation.firstSeed));
+
+  for (const seed of seeds)
+    expect((await simulate(drawPlan(seed, ticks))).failure, `seed ${seed}`).toBeNull();
 });
 
 describe('changes of one voter without a joint configuration', () => {

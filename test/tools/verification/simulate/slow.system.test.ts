@@ -11,7 +11,8 @@ const noBug: KnownBug = { id: 'none', name: 'no bug', why: '', changes: [] };
 
 it('a wrong hint that the leader is gone must not end its lease (thesis §6.4.1)', async () => {
   const ticks = 2500;
-  const seeds = Array.from({ length: 300 }, (_, at) => at + 1).filter((seed) => {
+  // Seed 5 is the first one that finds this bug.
+  const seeds = Array.from({ length: 300 }, (_, at) => at + 5).filter((seed) => {
     const { transport, leaseReads } = drawPlan(seed, ticks);
     return transport.hints && leaseReads !== null;
   });

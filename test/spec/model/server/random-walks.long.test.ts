@@ -1,3 +1,0 @@
-/** Takes more walks. */
-
-import './random-walks.system.test.ts';

@@ -1,0 +1,3 @@
+/** Explores every bug that has bounds. */
+
+import './explored-bugs.system.test.ts';

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { repository } from '../../tools/build/repository.ts';
 import { repositoryPaths } from './source-file.ts';
@@ -9,4 +11,16 @@ it('each file of the long tier has a short counterpart, which CI runs', () => {
 
   expect(long).not.toEqual([]);
   expect(long.filter((path) => !paths.includes(path.replace('.long.', '.system.')))).toEqual([]);
+});
+
+it('each file with sizes for the long tier has a long counterpart', () => {
+  const paths = repositoryPaths(repository);
+
+  const sized = paths.filter(
+    (path) =>
+      path.endsWith('.system.test.ts') && readFileSync(join(repository, path), 'utf8').includes('/tier.ts'),
+  );
+
+  expect(sized).not.toEqual([]);
+  expect(sized.filter((path) => !paths.includes(path.replace('.system.', '.long.')))).toEqual([]);
 });

@@ -228,12 +228,13 @@ describe('a project made from Raft', () => {
   });
 
   it('can run its scenarios, as the later steps of verify do', () => {
-    runRaftchart(raft, ['generate']);
+    expect(runRaftchart(raft, ['generate']).code).toBe(0);
 
     const { code, text } = run(
       join(raft, '.raftchart'),
       'node_modules/vitest/vitest.mjs',
       'run',
+      '--reporter=dot',
       'scenarios',
     );
 

@@ -1,9 +1,10 @@
 /** systemd accepts messages only from the main process of a unit, which it recognizes by the pid. */
 
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { TestProcess } from '../../setup/test-process.ts';
+import { RAFTCHART, System } from '../etcd-comparison/system.ts';
 import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 /** Prints each datagram with its sender's pid, which it gets from the kernel, as systemd does. */
@@ -33,4 +34,20 @@ it.each(['file', 'abstract'])('a server notifies systemd through a socket of thi
   const { pid } = server.child;
   expect(systemd.stdout).toBe(`bound\n${pid} READY=1\n${pid} STOPPING=1\n`);
   expect(server.events.map(({ event }) => event)).not.toContain('notifyFailed');
+});
+
+it('a server that restarts without a quorum does not tell systemd that it is ready', async () => {
+  const path = join(newDirectory(), 'notify');
+  const systemd = new TestProcess(['python3', '-c', receiver, path]);
+  await systemd.prints('bound');
+  const [server, other] = await new System(RAFTCHART, onTestFinished).cluster(2);
+  await Promise.all([server.stop(), other.stop()]);
+
+  await server.start({ NOTIFY_SOCKET: path }).serves('/version');
+  // The read waits for a leader first, so the server has had time for a wrong message.
+  await expect(server.api.kv.range({ key: Buffer.from('key') })).rejects.toThrow('no leader');
+  await server.stop('SIGTERM');
+  await systemd.prints('STOPPING=1\n');
+
+  expect(systemd.stdout).toBe(`bound\n${server.process.child.pid} STOPPING=1\n`);
 });

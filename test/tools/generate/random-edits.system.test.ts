@@ -10,7 +10,6 @@ import { SpecSource } from '../../../tools/generate/spec-source.ts';
 import { writeFiles } from '../../../tools/generate/write-files.ts';
 import { generateProject, loadCompiled } from '../../../tools/kit/compiler/generate-project.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
-import { byTier } from '../../setup/tier.ts';
 import { walkBoth } from '../kit/compiler/compared-walk.ts';
 import {
   conditions,
@@ -25,9 +24,7 @@ import { ReferenceRun } from './reference-run.ts';
 import { SpecFixture } from './spec-fixture.ts';
 
 /** `EDIT_SEEDS=500-999` searches further, and `EDIT_SEEDS=7` replays one edit. */
-const [first = 0, last = first] = (process.env.EDIT_SEEDS ?? byTier({ system: '0-34', long: '0-139' }))
-  .split('-')
-  .map(Number);
+const [first = 0, last = first] = (process.env.EDIT_SEEDS ?? '0-139').split('-').map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, offset) => first + offset);
 const STEPS = 400;
 
@@ -49,9 +46,7 @@ function expectLineAndFix(chart: EditedChart, refusals: readonly Refusal[]): voi
 function expectMostCompiled(compiled: readonly EditedChart[]): void {
   if (process.env.EDIT_SEEDS !== undefined) return;
   expect(compiled.length).toBeGreaterThan(seeds.length / 2);
-  expect(compiled.map(({ kind }) => kind)).toEqual(
-    expect.arrayContaining(byTier({ system: [], long: [...editKinds] })),
-  );
+  expect(new Set(compiled.map(({ kind }) => kind))).toEqual(new Set(editKinds));
 }
 
 const functions = (bodies: object, print: (body: string) => string) =>

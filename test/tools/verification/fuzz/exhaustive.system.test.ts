@@ -18,12 +18,11 @@ import {
 } from '../../../../tools/verification/fuzz/exhaustive/subject.ts';
 import { BrokenPromise } from '../../../../tools/verification/fuzz/target.ts';
 import { writeLog } from '../../../../tools/verification/fuzz/written-log.ts';
-import { byTier } from '../../../setup/tier.ts';
 
 const bytes = 20_480;
 
 /** The tool tries each damage; here each position of a bit gets its share. */
-const step = byTier({ system: 53, long: 11 });
+const step = 11;
 
 describe('a corruption of a small log', () => {
   let subject: Subject;
@@ -54,7 +53,7 @@ describe('a corruption of a small log', () => {
   });
 
   it('has the same outcomes if the survey is split into ranges', async () => {
-    const [from, middle, to] = [32_700, 32_800, 32_900];
+    const [from, middle, to] = [32_000, 33_000, 34_000];
     const parts = [
       await survey(subject, { from, to: middle }),
       await survey(subject, { from: middle, to }),
@@ -120,7 +119,7 @@ it('a changed entry, an older term and another vote are violations', async () =>
 describe.each(['snapshot', 'restarts'] as const)('a damaged %s', (name) => {
   it('is rejected with its location, or is harmless', async () => {
     const subject = await subjectNamed(name, 65_536);
-    const step = name === 'snapshot' ? byTier({ system: 53, long: 13 }) : byTier({ system: 3251, long: 811 });
+    const step = name === 'snapshot' ? 13 : 811;
     const outcomes: { readonly kind: string; readonly outcome: string }[] = [];
 
     for (let damage = 0; damage < damageCount(subject); damage += step)

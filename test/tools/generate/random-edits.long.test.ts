@@ -1,3 +1,0 @@
-/** Tries enough edits that one of each kind compiles. */
-
-import './random-edits.system.test.ts';

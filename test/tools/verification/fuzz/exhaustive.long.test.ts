@@ -1,3 +1,0 @@
-/** Tries more of the corruptions. */
-
-import './exhaustive.system.test.ts';

@@ -30,7 +30,7 @@ test('each row of the table has a scenario that checks both of its cells, and ea
     expect(ofRaftchart).not.toEqual(ofEtcd);
 });
 
-/** Those that are not about a change of the members, and one that is. */
+/** The differences without a quorum or with an alarm, and one scenario in which a member joins. */
 const SAMPLE = [
   'Restart without a quorum',
   'Transaction with only comparisons',

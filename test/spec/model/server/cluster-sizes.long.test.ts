@@ -1,3 +1,3 @@
-/** Explores the graph of every other cluster. */
+/** Explores the graph of each cluster size. */
 
 import './cluster-sizes.system.test.ts';

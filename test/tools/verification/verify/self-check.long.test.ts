@@ -1,4 +1,4 @@
-/** The search finds every named bug, and those that need unusual inputs. */
+/** The whole self-check, and bugs that need unusual inputs. */
 
 import { afterAll, describe, expect, it } from 'vitest';
 import { repository } from '../../../../tools/build/repository.ts';

@@ -12,7 +12,7 @@ const summaries = {
   verify: 'Check the protocol of a project for safety violations, and print a short counterexample.',
   explore: 'Model-check more interleavings of messages, timeouts and crashes than verify does.',
   simulate: 'Run many randomized simulations of the system of a project.',
-  generate: 'Compile the charts of a project to plain TypeScript.',
+  generate: 'Generate TypeScript modules from the charts of a project.',
   inspect: 'Show charts and runs of a project in the browser.',
 };
 

@@ -14,7 +14,6 @@ import {
   type SourceFile,
   type SourceLocation,
   type SpreadAssignment,
-  type Type,
   type VariableDeclaration,
 } from './spec-source.ts';
 
@@ -98,49 +97,6 @@ export class ChartSyntax {
           ? this.#keysOf(this.resolve(property.getExpression()))
           : [keyOf(property)],
       );
-  }
-
-  /** The value at a path of keys in the options of setup(), or in options that override them. */
-  findInSetup(path: readonly string[]): Found | undefined {
-    return this.options.map((options) => this.#findIn(options, path)).find((found) => found !== undefined);
-  }
-
-  /** True if the options that decide this path are not a literal, so that only their type shows it. */
-  isUnreadableInSetup(path: readonly string[]): boolean {
-    return this.options.flatMap((options) => this.#sourcesOf(options, path))[0] === 'computed';
-  }
-
-  /** All parts of an object that may set the value at a path, highest precedence first. */
-  #sourcesOf(written: Node, path: readonly string[]): readonly ('literal' | 'computed')[] {
-    const [key, ...rest] = path;
-    if (key === undefined) return ['literal'];
-    const object = this.resolve(written);
-    if (!Node.isObjectLiteralExpression(object))
-      return mayHave(object.getType(), path, object) ? ['computed'] : [];
-    return object
-      .getProperties()
-      .toReversed()
-      .flatMap((property) => {
-        if (Node.isSpreadAssignment(property)) return this.#sourcesOf(property.getExpression(), path);
-        return keyOf(property) === key ? this.#sourcesOf(this.#valueOf(property).value, rest) : [];
-      });
-  }
-
-  #findIn(options: Node, path: readonly string[]): Found | undefined {
-    let found: Found | undefined = { at: options, value: this.resolve(options) };
-    for (const key of path) found = found && this.#property(found.value, key);
-    return found;
-  }
-
-  /** The types in `setup<Context, Events>(…)`. */
-  get typeArguments(): readonly Node[] {
-    return this.#setup?.getTypeArguments() ?? [];
-  }
-
-  /** The names that setup() declares under a key, such as 'guards'. */
-  keysInSetup(key: string): readonly string[] {
-    const found = this.options.flatMap((options) => this.#property(this.resolve(options), key) ?? []);
-    return [...new Set(found.flatMap(({ value }) => this.#keysOf(value)))];
   }
 
   /**
@@ -237,7 +193,7 @@ export class ChartSyntax {
 
   #element(list: Found, position: number): Found | undefined {
     if (!Node.isArrayLiteralExpression(list.value)) return position === 0 ? list : undefined;
-    const elements = this.elementsOf(list.value);
+    const elements = this.#elementsOf(list.value);
     // The positions after a spread of unknown length are unknown.
     const element = elements.slice(0, position + 1).some(Node.isSpreadElement)
       ? undefined
@@ -246,10 +202,10 @@ export class ChartSyntax {
   }
 
   /** The elements of a list, or a single value. Spreads of array literals are replaced by their elements. */
-  elementsOf(written: Node): readonly Node[] {
+  #elementsOf(written: Node): readonly Node[] {
     const list = this.resolve(Node.isSpreadElement(written) ? written.getExpression() : written);
     if (!Node.isArrayLiteralExpression(list)) return [written];
-    return list.getElements().flatMap((each) => this.elementsOf(each));
+    return list.getElements().flatMap((each) => this.#elementsOf(each));
   }
 
   /** If only one key is computed, as in `after: { [5 * SECOND]: … }`, it is the one that is not found. */
@@ -299,11 +255,6 @@ export class ChartSyntax {
     return { at: documented ? statement : property, value: resolved };
   }
 
-  /** The variables whose initializers were followed so far. */
-  get variablesRead(): readonly VariableDeclaration[] {
-    return [...this.#declarations.values()].filter((declaration) => declaration !== undefined);
-  }
-
   /** The constant that an identifier refers to, in its own file or an imported one. */
   #declarationOf(identifier: Node): VariableDeclaration | undefined {
     const name = identifier.getText();
@@ -338,14 +289,6 @@ export class ChartSyntax {
     }
     return node;
   }
-}
-
-/** True if a value of this type may have something at a path of keys. */
-function mayHave(type: Type | undefined, [key, ...rest]: readonly string[], at: Node): boolean {
-  if (type === undefined || key === undefined || type.isAny()) return type !== undefined;
-  return (type.isUnion() ? type.getUnionTypes() : [type]).some((each) =>
-    mayHave(each.getProperty(key)?.getTypeAtLocation(at) ?? each.getStringIndexType(), rest, at),
-  );
 }
 
 type Property = Exclude<ReturnType<ObjectLiteralExpression['getProperties']>[number], SpreadAssignment>;

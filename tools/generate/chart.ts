@@ -19,14 +19,7 @@ export interface Branch {
   readonly guard: Guard | undefined;
   /** Undefined for a targetless transition, which leaves and enters no state. */
   readonly target: ChartState | undefined;
-  /** The paths of all targets. There is more than one only with parallel states. */
-  readonly targets: readonly string[];
   readonly reenter: boolean;
-  /**
-   * Set if the chart targets a history state. `target` is then the default target, which is entered only if
-   * no history has been recorded yet.
-   */
-  readonly remembered?: Remembered;
   /** Does not include the action that raises the same event again: see `looksAgain`. */
   readonly actions: readonly string[];
   /** True if the same event is raised again after the actions, and so processed in the new state. */
@@ -37,12 +30,6 @@ export interface Branch {
   /** The branch's own citation, such as '§5.2' or 'thesis §9.6'. */
   readonly citation: string;
   readonly location: SourceLocation;
-}
-
-/** The parent of a history state, and whether the history is deep. */
-export interface Remembered {
-  readonly state: ChartState;
-  readonly isDeep: boolean;
 }
 
 /** The branches that one state declares for one trigger. */
@@ -58,7 +45,7 @@ export interface BranchList {
 export interface ChartState {
   /** '' for the root, 'follower.hearing' for a child of follower. */
   readonly path: string;
-  readonly kind: 'atomic' | 'compound' | 'final' | 'parallel';
+  readonly kind: 'atomic' | 'compound' | 'final';
   readonly parent: ChartState | undefined;
   readonly children: readonly ChartState[];
   /** The child that is entered with a compound state. */
@@ -119,8 +106,8 @@ export interface ChildOf {
   readonly one: string;
 }
 
-/** The part of the model that Raft's charts and ordinary charts have in common: see README.md. */
-export interface AnyChart {
+/** A machine whose guards and actions are rules. */
+export interface Chart {
   /** 'server': the id of the machine, the name of its folder and of the variable in generated code. */
   readonly name: string;
   /** 'spec/machines/server.machine.ts' */
@@ -130,26 +117,18 @@ export interface AnyChart {
   readonly states: readonly ChartState[];
   /** All branches, indexed by `Branch.number`. */
   readonly branches: readonly Branch[];
-  readonly events: readonly Pick<ChartEvent, 'name'>[];
+  readonly events: readonly ChartEvent[];
   /** The durations of the timers, as setup() declares them. */
   readonly delays: ReadonlyMap<string, number>;
   readonly exclusions: Exclusions;
   readonly eventUnion: Importable;
-  /** The syntax for ignoring an event, such as `ignore('why')`. Error messages suggest it. */
-  readonly ignoring: string;
-  /** The child machines. The parent's state holds one instance of each child machine per id. */
-  readonly children: readonly Chart[];
-}
-
-/** A machine whose guards and actions are rules. */
-export interface Chart extends AnyChart {
-  readonly events: readonly ChartEvent[];
   readonly rules: ReadonlyMap<string, Rule>;
   readonly stateType: Importable;
   readonly effectsType: Importable;
   readonly childOf: ChildOf | undefined;
   /** The parent of a child machine. Set when all charts have been read. */
   parent: Chart | undefined;
+  /** The child machines. The parent's state holds one instance of each child machine per id. */
   children: readonly Chart[];
   /** The new file of each generated function that was moved because its file was too long. */
   movedTo: ReadonlyMap<string, string>;
@@ -162,7 +141,7 @@ export function actionsOf({ states, branches }: Pick<Chart, 'states' | 'branches
 }
 
 /** The names of all timers, in the order of the chart. */
-export function timersOf(chart: AnyChart): readonly string[] {
+export function timersOf(chart: Chart): readonly string[] {
   return [...new Set(chart.states.flatMap((state) => state.timers))];
 }
 
@@ -196,26 +175,7 @@ export function nearestList(states: readonly ChartState[], trigger: Trigger): Br
 /** All branches that XState considers while a leaf is active: first its own, then those of its ancestors. */
 export function candidatesOf(leaf: ChartState, trigger: Trigger): readonly Branch[] {
   if (trigger.kind === 'after') return listOf(leaf, trigger)?.branches ?? [];
-  return lineage(leaf).flatMap((state) => listsFor(state, trigger).flatMap(({ branches }) => branches));
-}
-
-/** The lists of a state that match a trigger: the exact one first, then wildcards, longest first. */
-export function listsFor(state: ChartState, trigger: Trigger): readonly BranchList[] {
-  const exact = state.lists.filter((list) => sameTrigger(list.trigger, trigger));
-  const wild = state.lists.filter((list) => !exact.includes(list) && isWildcardFor(list.trigger, trigger));
-  return [
-    ...exact,
-    ...wild.sort((one, other) => triggerText(other.trigger).length - triggerText(one.trigger).length),
-  ];
-}
-
-/** '*' matches every event, including timer events. 'mouse.*' matches 'mouse' and 'mouse.up'. */
-function isWildcardFor(wildcard: Trigger, trigger: Trigger): boolean {
-  if (wildcard.kind !== 'on' || trigger.kind === 'always') return false;
-  if (wildcard.event === '*') return true;
-  const prefix = wildcard.event.replace(/\.\*$/, '');
-  const event = trigger.kind === 'on' ? trigger.event : `xstate.after.${trigger.timer}`;
-  return `${event}.`.startsWith(`${prefix}.`) && wildcard.event.endsWith('.*');
+  return lineage(leaf).flatMap((state) => listOf(state, trigger)?.branches ?? []);
 }
 
 function sameTrigger(left: Trigger, right: Trigger): boolean {

@@ -1,13 +1,6 @@
-/** Follows an expression to the calls that make its machine, through constants and functions. */
+/** Follows an expression to the calls that make its machine, through constants. */
 
-import {
-  type CallExpression,
-  callsIn,
-  type FunctionDeclaration,
-  type ImportDeclaration,
-  Node,
-  type SourceFile,
-} from './spec-source.ts';
+import { type CallExpression, type ImportDeclaration, Node, type SourceFile } from './spec-source.ts';
 
 /** The name of the called function: 'assign' for `assign(…)` and `xstate.assign(…)`; otherwise ''. */
 export function calleeOf(node: Node): string {
@@ -26,7 +19,7 @@ export const isDestructuring = (node: Node | undefined) =>
   Node.isVariableDeclaration(node) && !Node.isIdentifier(node.getNameNode());
 
 /** The definition that a name refers to, following imports. */
-export function definitionOf(node: Node): Node | undefined {
+function definitionOf(node: Node): Node | undefined {
   const symbol = node.getSymbol();
   const [declared] = (symbol?.getAliasedSymbol() ?? symbol)?.getDeclarations() ?? [];
   const value = Node.isVariableDeclaration(declared) ? declared.getInitializer() : declared;
@@ -52,68 +45,37 @@ export function importOf(file: SourceFile, name: string): Imported | undefined {
   return undefined;
 }
 
-/** True for a function without parameters that creates a machine. A file may export it instead. */
-export const isFactory = (node: FunctionDeclaration) =>
-  node.getParameters().length === 0 && callsIn(node).some((call) => calleeOf(call) === 'createMachine');
-
 /**
  * The calls that make the file's machine: those of `provide`, last one first, and then `createMachine`.
  * `others` are the calls to choose from if the exports do not lead to a machine.
  */
 export function machineCalls(file: SourceFile, others: readonly Node[]): readonly CallExpression[] {
   for (const node of candidatesIn(file, others)) {
-    const calls = callsBehind(node, []);
+    const calls = callsBehind(node);
     if (calls.length > 0) return calls;
   }
   return [];
 }
 
 function* candidatesIn(file: SourceFile, others: readonly Node[]): Generator<Node | undefined> {
-  // After `machine = machine.provide(…)`, the initializer of the variable is out of date.
-  yield* others.filter(isReassignment);
   // The usual export is found without the type checker, which takes long to start.
   for (const statement of file.getVariableStatements().filter((each) => each.hasExportKeyword()))
     yield* statement.getDeclarations().map((each) => each.getInitializer());
-  const exported = [...file.getExportedDeclarations().values()]
-    .flat()
-    .map((each) => unwrapped((Node.isVariableDeclaration(each) && each.getInitializer()) || each));
-  yield* exported;
-  // A function that cannot be followed, such as Object.freeze(), is assumed to return its argument.
-  yield* exported.filter(Node.isCallExpression).map((call) => call.getArguments()[0]);
-  yield* exported.filter(Node.isFunctionDeclaration).filter(isFactory).map(returnedBy);
+  for (const each of [...file.getExportedDeclarations().values()].flat())
+    yield Node.isVariableDeclaration(each) ? each.getInitializer() : each;
   yield* others;
 }
 
-function isReassignment(value: Node): boolean {
-  const parent = value.getParent();
-  return Node.isBinaryExpression(parent) && parent.getOperatorToken().getText() === '=';
-}
-
-/** `path` holds the expressions that led here, innermost first. */
-function callsBehind(written: Node | undefined, path: readonly Node[]): readonly CallExpression[] {
+/** `path` holds the expressions that led here, so that a cycle ends. */
+function callsBehind(written: Node | undefined, path: readonly Node[] = []): readonly CallExpression[] {
   const node = written && unwrapped(written);
   if (node === undefined || path.includes(node)) return [];
   const follow = (next: Node | undefined) => callsBehind(next, [node, ...path]);
   if (Node.isIdentifier(node)) return follow(definitionOf(node));
-  if (Node.isParameterDeclaration(node)) {
-    const owner = node.getParent();
-    const call = path
-      .filter(Node.isCallExpression)
-      .find((each) => definitionOf(each.getExpression()) === owner);
-    const position = owner.forEachChildAsArray().filter(Node.isParameterDeclaration).indexOf(node);
-    return follow(call?.getArguments()[position]);
-  }
   if (!Node.isCallExpression(node)) return [];
   if (calleeOf(node) === 'createMachine') return [node];
   const called = node.getExpression();
-  if (calleeOf(node) !== 'provide' || !Node.isPropertyAccessExpression(called))
-    return follow(returnedBy(definitionOf(called)));
+  if (calleeOf(node) !== 'provide' || !Node.isPropertyAccessExpression(called)) return [];
   const earlier = follow(called.getExpression());
   return earlier.length === 0 ? [] : [node, ...earlier];
-}
-
-/** The expression at the end of a function. */
-function returnedBy(node: Node | undefined): Node | undefined {
-  const body = Node.isBodied(node) || Node.isBodyable(node) ? node.getBody() : undefined;
-  return Node.isBlock(body) ? body.getStatements().findLast(Node.isReturnStatement)?.getExpression() : body;
 }

@@ -42,7 +42,7 @@ async function emitStandardFiles(...[source, charts]: Parameters<Emitter>): Retu
 }
 
 async function emitStately(...[, charts]: Parameters<Emitter>): ReturnType<Emitter> {
-  const { writeStately } = await import('./emit-stately.ts');
-  writeStately(join(root, 'dist/stately'), charts);
+  const { statelyChartOf, writeStately } = await import('./emit-stately.ts');
+  writeStately(join(root, 'dist/stately'), charts.map(statelyChartOf));
   return [];
 }

@@ -8,10 +8,6 @@ export interface Importable {
   readonly name: string;
   /** Relative to the root of the project: 'spec/rules/log.ts', 'generated/server/role.ts'. */
   readonly file: string;
-  /** True if `file` is the name of a package. */
-  readonly isPackage?: boolean;
-  /** The preferred name in the importing file, if it differs. */
-  readonly preferred?: string;
   /** The name stands for all exports of the file: `import * as name`. */
   readonly isNamespace?: boolean;
 }
@@ -33,12 +29,12 @@ export class Printer {
 
   /**
    * `path` is relative to generated/. `source` is the input that the file header names. `declared` are the
-   * names that the file declares; if it is a Set, the caller may add to it later.
+   * names that the file declares.
    */
   constructor(path: string, source: string, declared: Iterable<string> = []) {
     this.#path = path;
     this.#source = source;
-    this.#declared = declared instanceof Set ? declared : new Set(declared);
+    this.#declared = new Set(declared);
   }
 
   /** Imports a type and returns its name in this file. */
@@ -53,11 +49,6 @@ export class Printer {
     return used.alias;
   }
 
-  /** Removes an import that the code does not need after all. */
-  drop({ file, name }: Importable): void {
-    this.#imports.delete(`${file}#${name}`);
-  }
-
   print(...lines: readonly string[]): void {
     this.#lines.push(...lines);
   }
@@ -70,10 +61,10 @@ export class Printer {
     else if (lines.length > 0) this.print('/**', ...lines.map((line) => ` * ${line}`), ' */');
   }
 
-  file(header: readonly string[] = this.#header): GeneratedFile {
+  file(): GeneratedFile {
     const files = new Set([...this.#imports.values()].map((symbol) => symbol.file));
     const imports = [...files].flatMap((file) => this.#importLines(file));
-    const text = [...header, '', ...imports.sort(bySpecifier), '', ...this.#lines, ''].join('\n');
+    const text = [...this.#header, '', ...imports.sort(bySpecifier), '', ...this.#lines, ''].join('\n');
     return { path: this.#path, text };
   }
 
@@ -90,7 +81,7 @@ export class Printer {
     const key = `${symbol.file}#${symbol.name}`;
     let used = this.#imports.get(key);
     if (used === undefined) {
-      used = { ...symbol, alias: this.#freeName(symbol.preferred ?? symbol.name), isValue: false };
+      used = { ...symbol, alias: this.#freeName(symbol.name), isValue: false };
       this.#imports.set(key, used);
     }
     return used;
@@ -107,8 +98,7 @@ export class Printer {
   #importLines(file: string): readonly string[] {
     const relative = posix.relative(posix.dirname(posix.join('generated', this.#path)), file);
     const all = [...this.#imports.values()].filter((symbol) => symbol.file === file);
-    const isPackage = all.some((symbol) => symbol.isPackage);
-    const specifier = isPackage ? file : relative.startsWith('.') ? relative : `./${relative}`;
+    const specifier = relative.startsWith('.') ? relative : `./${relative}`;
     const symbols = all.filter(({ isNamespace }) => !isNamespace);
     const whole = all.filter((symbol) => !symbols.includes(symbol));
     const lines = whole.map(({ alias }) => `import * as ${alias} from '${specifier}';`);

@@ -19,7 +19,6 @@ import { readAlphabet } from './read-alphabet.ts';
 import { StateReader } from './read-states.ts';
 import type { Refusals } from './refusal.ts';
 import type { FunctionDeclaration, SpecSource, Type } from './spec-source.ts';
-import { ruleCharts } from './subset.ts';
 
 /** A chart, with further data for the checks. */
 export interface ReadChart {
@@ -39,7 +38,7 @@ export function readChart(
   machine: AnyStateMachine,
   refusals: Refusals,
 ): ReadChart | undefined {
-  const reader = new StateReader(machine, syntax, refusals, ruleCharts);
+  const reader = new StateReader(machine, syntax, refusals);
   const root = reader.read();
   refuseNames(machine.id, reader.states, refusals);
   const rules = readRules(source);
@@ -71,7 +70,6 @@ export function readChart(
     exclusions: readExclusions(machine, syntax, refusals),
     stateType: source.importable(types.state),
     eventUnion: source.importable(types.events),
-    ignoring: ruleCharts.ignoring,
     effectsType: source.importable(types.effects),
     childOf: readChildOf(machine, syntax, refusals),
     parent: undefined,

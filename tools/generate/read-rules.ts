@@ -20,21 +20,6 @@ export function isUnsupported(value: object | string): value is Unsupported {
   return typeof value === 'object' && 'problem' in value;
 }
 
-/** The features of XState that one kind of chart may use, and how its guards and actions are named. */
-export interface Dialect {
-  /** How a branch ignores an event, as in `Opened: ignore('why')`. */
-  readonly ignoring: string;
-  /** True if a branch that does nothing must say why. */
-  readonly needsReasons: boolean;
-  refuseStateKey(key: string, value: unknown, isRoot: boolean): Unsupported | undefined;
-  refuseTransitionKey(key: string, value: unknown): Unsupported | undefined;
-  /** `raw` is the value in XState's machine, and `written` its code. */
-  guard(raw: unknown, written: Node | undefined): Guard | Unsupported;
-  actions(raw: unknown, written: Node | undefined): readonly (string | Unsupported)[];
-  /** True if an action raises the same event again. */
-  repeatsEvent(action: unknown): boolean;
-}
-
 const asRule = 'Export it as a rule from spec/rules, declare it in setup() and use its name here.';
 const asEffect = 'Request an effect in a rule under spec/rules. The runtime executes it.';
 const combined = 'Write and([…]) if all must hold, or or([…]) if one is enough.';

@@ -11,9 +11,17 @@ import {
   triggerText,
 } from './chart.ts';
 import type { ChartSyntax } from './chart-syntax.ts';
-import { type Dialect, isUnsupported, type Unsupported } from './read-rules.ts';
+import {
+  guardInCode,
+  isUnsupported,
+  raisesSameEvent,
+  readAction,
+  readGuard,
+  type Unsupported,
+} from './read-rules.ts';
 import type { Refusals } from './refusal.ts';
 import { type Doc, Node, type SourceLocation } from './spec-source.ts';
+import { insteadOfStateKey, insteadOfTransitionKey } from './subset.ts';
 
 type Path = readonly (string | number)[];
 type Transitions = readonly AnyTransitionDefinition[];
@@ -26,32 +34,22 @@ export class StateReader {
   readonly machine: AnyStateMachine;
   readonly syntax: ChartSyntax;
   readonly refusals: Refusals;
-  readonly dialect: Dialect;
   readonly states: ChartState[] = [];
   readonly branches: Branch[] = [];
   /** False if an unsupported feature may lead to a state, which would then look unreachable. */
   hasAllPaths = true;
   readonly #byNode = new Map<AnyStateNode, Mutable<ChartState>>();
 
-  constructor(machine: AnyStateMachine, syntax: ChartSyntax, refusals: Refusals, dialect: Dialect) {
+  constructor(machine: AnyStateMachine, syntax: ChartSyntax, refusals: Refusals) {
     this.machine = machine;
     this.syntax = syntax;
     this.refusals = refusals;
-    this.dialect = dialect;
-  }
-
-  /** XState's node of each state. */
-  get nodes(): ReadonlyMap<ChartState, AnyStateNode> {
-    return new Map([...this.#byNode].map(([node, state]) => [state, node]));
   }
 
   /** Reads all states first, because branches refer to them. */
   read(): ChartState {
     const root = this.#readState(this.machine.root, undefined);
-    for (const [node, state] of this.#byNode)
-      state.lists = this.#readLists(node, state).filter(
-        ({ branches }) => branches.length > 0 || this.dialect.needsReasons,
-      );
+    for (const [node, state] of this.#byNode) state.lists = this.#readLists(node, state);
     return root;
   }
 
@@ -62,7 +60,7 @@ export class StateReader {
     const doc = this.syntax.doc(path);
     const state: Mutable<ChartState> = {
       path: node.path.join('.'),
-      kind: node.type === 'parallel' && this.#supports('type', node) ? 'parallel' : kindOf(node),
+      kind: kindOf(node),
       parent,
       children: [],
       initial: undefined,
@@ -79,8 +77,7 @@ export class StateReader {
     };
     this.states.push(state);
     this.#byNode.set(node, state);
-    const children = Object.values(node.states).filter((child) => !this.#isHistory(child));
-    state.children = children.map((child) => this.#readState(child, state));
+    state.children = Object.values(node.states).map((child) => this.#readState(child, state));
     if (state.kind === 'compound') {
       state.initial = this.#byNode.get(node.initial.target[0] as AnyStateNode) ?? state.children[0];
     }
@@ -90,7 +87,7 @@ export class StateReader {
   #refuseKeys(node: AnyStateNode, path: Path): void {
     for (const [key, value] of Object.entries(node.config)) {
       const instead =
-        value === undefined ? undefined : this.dialect.refuseStateKey(key, value, node.parent === undefined);
+        value === undefined ? undefined : insteadOfStateKey(key, value, node.parent === undefined);
       if (instead !== undefined) this.#refuse(instead, [...path, key, instead.inside ?? '']);
     }
   }
@@ -126,62 +123,19 @@ export class StateReader {
           ]);
         });
       }
-      if (key === 'onDone' && this.#supports(key, node)) {
-        return [this.#readEvent(node, `xstate.done.state.${node.id}`, [key])];
-      }
-      if (key === 'invoke' && this.#supports(key, node)) return this.#readInvocations(node);
       if (key !== 'on') return [];
-      return Object.keys(node.config.on ?? {}).map((event) => this.#readEvent(node, event, [key, event]));
-    });
-  }
-
-  /** True if the node is a history state and the dialect supports history states. */
-  #isHistory(node: AnyStateNode): boolean {
-    return node.type === 'history' && this.#supports('type', node);
-  }
-
-  #rememberedBy(node: AnyStateNode): Pick<Branch, 'remembered'> {
-    const state = node.parent && this.#byNode.get(node.parent);
-    return state === undefined ? {} : { remembered: { state, isDeep: node.history === 'deep' } };
-  }
-
-  #supports(key: string, node: AnyStateNode): boolean {
-    // XState also infers the type of a history state from its key `history`.
-    const value = key === 'type' ? node.type : node.config[key as keyof typeof node.config];
-    return this.dialect.refuseStateKey(key, value, node.parent === undefined) === undefined;
-  }
-
-  /** The branches for an event. XState also reports the completion of a state or an invoked actor as one. */
-  #readEvent(node: AnyStateNode, event: string, keys: Path): BranchList {
-    const source = this.#byNode.get(node) as ChartState;
-    const path = [...keysOfState(node), ...keys];
-    return this.#readList(
-      { source, trigger: { kind: 'on', event } },
-      node.transitions.get(event) ?? [],
-      path,
-    );
-  }
-
-  #readInvocations(node: AnyStateNode): readonly BranchList[] {
-    return node.invoke.flatMap((invoked, position) => {
-      const read = (key: 'onDone' | 'onError', event: string) =>
-        invoked[key] === undefined ? [] : [this.#readEvent(node, event, ['invoke', position, key])];
-      return [
-        ...read('onDone', `xstate.done.actor.${invoked.id}`),
-        ...read('onError', `xstate.error.actor.${invoked.id}`),
-      ];
+      return Object.keys(node.config.on ?? {}).map((event) => {
+        const transitions = node.transitions.get(event) ?? [];
+        return this.#readList({ source, trigger: { kind: 'on', event } }, transitions, [...path, key, event]);
+      });
     });
   }
 
   #readList({ source, trigger }: Origin, transitions: Transitions, path: Path): BranchList {
     const doc = this.#docOfList(source, trigger, path);
-    if (transitions.length === 0 && this.dialect.needsReasons) {
+    if (transitions.length === 0) {
       const problem = `The list of branches for ${triggerText(trigger)} is empty.`;
-      this.refusals.add(
-        this.syntax.location(path),
-        problem,
-        `Write ${this.dialect.ignoring}, or delete the list.`,
-      );
+      this.refusals.add(this.syntax.location(path), problem, "Write ignore('why'), or delete the list.");
     }
     const isList = this.syntax.isList(path);
     const branches = transitions.map((transition, position) =>
@@ -199,14 +153,12 @@ export class StateReader {
     this.#refuseTarget(path);
     const written = this.syntax.find([...path, 'guard'])?.value;
     const hasGuard = transition.guard !== undefined || written !== undefined;
-    const guard = hasGuard ? this.dialect.guard(transition.guard, written) : undefined;
+    const guard = hasGuard ? (guardInCode(written) ?? readGuard(transition.guard)) : undefined;
     if (guard !== undefined && isUnsupported(guard)) {
       this.#refuse(guard, [...path, 'guard']);
     }
     const [named, looksAgain] = this.#actionsOf(transition, trigger, path);
-    const declaredTarget = transition.target?.[0] as AnyStateNode | undefined;
-    const isHistory = declaredTarget !== undefined && this.#isHistory(declaredTarget);
-    const target = isHistory ? defaultOf(declaredTarget) : declaredTarget;
+    const target = transition.target?.[0] as AnyStateNode | undefined;
     const why =
       target === undefined && named.length === 0 && !looksAgain ? transition.description : undefined;
     const branch: Branch = {
@@ -215,9 +167,7 @@ export class StateReader {
       trigger,
       guard: guard === undefined || isUnsupported(guard) ? undefined : guard,
       target: target === undefined ? undefined : this.#byNode.get(target),
-      targets: targetsOf(transition),
       reenter: transition.reenter,
-      ...(isHistory ? this.#rememberedBy(declaredTarget) : {}),
       actions: named,
       looksAgain,
       why: why ?? '',
@@ -252,22 +202,16 @@ export class StateReader {
 
   #refuseTransition(transition: AnyTransitionDefinition, path: Path): void {
     for (const [key, value] of Object.entries(transition)) {
-      const instead = value === undefined ? undefined : this.dialect.refuseTransitionKey(key, value);
+      const instead = value === undefined ? undefined : insteadOfTransitionKey(key, value);
       if (instead !== undefined) this.#refuse(instead, [...path, key]);
     }
   }
 
   #refuseEmptyBranch(branch: Branch): void {
-    if (
-      !this.dialect.needsReasons ||
-      branch.target !== undefined ||
-      branch.actions.length > 0 ||
-      branch.looksAgain ||
-      branch.why !== ''
-    )
+    if (branch.target !== undefined || branch.actions.length > 0 || branch.looksAgain || branch.why !== '')
       return;
     const problem = 'This branch does nothing and gives no reason.';
-    const fix = `Write ${this.dialect.ignoring}, or give it an action or a target.`;
+    const fix = "Write ignore('why'), or give it an action or a target.";
     this.refusals.add(branch.location, problem, fix);
   }
 
@@ -295,7 +239,7 @@ export class StateReader {
     return [rules, true];
   }
 
-  readonly #raises = (name: string) => this.dialect.repeatsEvent(this.machine.implementations.actions[name]);
+  readonly #raises = (name: string) => raisesSameEvent(this.machine.implementations.actions[name]);
 
   #refuseRaise(name: string, location: SourceLocation): void {
     const problem = `'${name}' raises the current event again, but there is no event here.`;
@@ -310,23 +254,13 @@ export class StateReader {
   }
 
   #namesIn(raw: unknown, path: Path): readonly string[] {
-    return this.dialect.actions(raw, this.syntax.find(path)?.value).flatMap((action, position) => {
+    const actions = raw === undefined ? [] : [raw].flat();
+    return actions.map(readAction).flatMap((action, position) => {
       if (typeof action === 'string') return [action];
       this.#refuse(action, [...path, position]);
       return [];
     });
   }
-}
-
-const targetsOf = ({ target = [] }: AnyTransitionDefinition) =>
-  (target as readonly AnyStateNode[]).map(({ path }) => path.join('.'));
-
-/** The default target of a history state, entered if there is no history yet. */
-export function defaultOf({ config, machine, parent }: AnyStateNode): AnyStateNode | undefined {
-  const [target] = [config.target ?? []].flat();
-  if (target === undefined) return parent?.initial.target[0] as AnyStateNode | undefined;
-  if (target.startsWith('#')) return machine.getStateNodeById(target);
-  return target.split('.').reduce((node: AnyStateNode | undefined, key) => node?.states[key], parent);
 }
 
 function kindOf(node: AnyStateNode): ChartState['kind'] {

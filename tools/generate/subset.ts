@@ -2,14 +2,7 @@
 
 import { closestName } from '../../runtime/base/closest-name.ts';
 import { isTypo, undeclaredName } from './diagnostics/suggestions.ts';
-import {
-  type Dialect,
-  guardInCode,
-  raisesSameEvent,
-  readAction,
-  readGuard,
-  type Unsupported,
-} from './read-rules.ts';
+import type { Unsupported } from './read-rules.ts';
 
 const stateKeys = new Set([
   'id',
@@ -67,19 +60,8 @@ const otherNames: Readonly<Record<string, string>> = {
 
 const fixFor: Readonly<Record<string, string>> = insteadOf;
 
-/** Charts whose guards and actions are the names of rules. */
-export const ruleCharts: Dialect = {
-  ignoring: "ignore('why')",
-  needsReasons: true,
-  refuseStateKey: insteadOfStateKey,
-  refuseTransitionKey: insteadOfTransitionKey,
-  guard: (raw, written) => guardInCode(written) ?? readGuard(raw),
-  actions: (raw) => (raw === undefined ? [] : Array.isArray(raw) ? raw : [raw]).map(readAction),
-  repeatsEvent: raisesSameEvent,
-};
-
 /** Returns the reason why a key of a state, or its value, is not supported. */
-function insteadOfStateKey(key: string, value: unknown, isRoot: boolean): Unsupported | undefined {
+export function insteadOfStateKey(key: string, value: unknown, isRoot: boolean): Unsupported | undefined {
   if (key === 'type') return insteadOfType(value);
   if (key === 'initial' && typeof value !== 'string') {
     return notSupported(
@@ -104,7 +86,7 @@ function insteadOfType(value: unknown): Unsupported | undefined {
 }
 
 /** Returns the reason why a key of a transition, or its value, is not supported. */
-function insteadOfTransitionKey(key: string, value: unknown): Unsupported | undefined {
+export function insteadOfTransitionKey(key: string, value: unknown): Unsupported | undefined {
   if (key === 'target' && Array.isArray(value) && value.length > 1) {
     const fix = 'Write one target: without parallel states only one can be active.';
     return { ...notSupported('A transition to several targets', fix), isPath: true };

@@ -1,15 +1,7 @@
-/** A small chart as source text, for both compilers, and the edits that an XState user might make to it. */
+/** A small chart as source text, and the edits that an XState user might make to it. */
 
 import { ts } from 'ts-morph';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
-
-/** How a compiler wants rules to be bound in setup(). */
-export interface Style {
-  readonly imports: string;
-  /** The names of the functions around the object of guards, and around each action. */
-  readonly guards: string;
-  readonly action: string;
-}
 
 const guards = ['isEven', 'isSmall', 'isThird'];
 const actions = ['increment', 'triple', 'halve'];
@@ -19,14 +11,17 @@ const delays = ['brief', 'medium', 'long'];
 export const conditions = { isEven: 'n % 2 === 0', isSmall: 'n < 8', isThird: 'n % 3 === 0' };
 export const updates = { increment: '(n + 1) % 17', triple: '(3 * n + 2) % 17', halve: 'n >> 1' };
 
-const chartText = (style: Style) => `import { and, assign, not, or, setup } from 'xstate';
+const chartText = `import { and, assign, not, or, setup } from 'xstate';
 import { isEven, isSmall, isThird, increment, triple, halve } from '../rules/counting.ts';
-${style.imports}
+import { liftPlainRules } from './lift-plain-rules.ts';
+const { liftAction, liftGuard } = liftPlainRules();
+const liftGuards = (rules) =>
+  Object.fromEntries(Object.keys(rules).map((key) => [key, liftGuard(rules[key])]));
 type Sent = 'Push' | 'Pull' | 'Turn';
 const counter = setup({
   types: { context: {} as CounterState, events: {} as CounterEvent },
-  guards: { ...${style.guards}({ ${guards.map((name) => `${name}: ${name}`).join(', ')} }) },
-  actions: { ${actions.map((name) => `${name}: ${style.action}(${name})`).join(', ')} },
+  guards: { ...liftGuards({ ${guards.map((name) => `${name}: ${name}`).join(', ')} }) },
+  actions: { ${actions.map((name) => `${name}: liftAction(${name})`).join(', ')} },
   delays: { 'brief': 2, 'medium': 5, 'long': 9 },
 });
 export const machine = counter.createMachine({
@@ -59,16 +54,16 @@ export const machine = counter.createMachine({
 });
 `;
 
-type Edit = (text: string, random: SeededRandom, style: Style) => string;
+type Edit = (text: string, random: SeededRandom) => string;
 
-const rebind: Edit = (text, random, style) => {
+const rebind: Edit = (text, random) => {
   const names = random.pick([guards, actions]);
   // The two may be the same, which leaves the chart as it was.
   const [name, other] = [random.pick(names), random.pick(names)];
   const options =
     names === guards
-      ? `{ guards: ${style.guards}({ ${name}: ${other} }) }`
-      : `{ actions: { ${name}: ${style.action}(${other}) } }`;
+      ? `{ guards: liftGuards({ ${name}: ${other} }) }`
+      : `{ actions: { ${name}: liftAction(${other}) } }`;
   const imported = new RegExp(`(?<=^import .*[{,] )${name}(?=,| })`, 'm');
   return random.pick([
     text.replace(boundValue(name), other),
@@ -143,10 +138,10 @@ const changeDelay: Edit = (text, random) => {
 };
 
 /** Moves a part of setup() into a variable. Half of the time, a later statement changes that. */
-const extract: Edit = (text, random, style) => {
+const extract: Edit = (text, random) => {
   const [guard, other] = [random.pick(guards), random.pick(guards)];
   const object = /(?<=guards: ){.*}(?=,\n)/;
-  const entry = `${style.guards}({ ${guard}: ${other} }).${guard}`;
+  const entry = `liftGuards({ ${guard}: ${other} }).${guard}`;
   const changes = [
     `moved.${guard} = ${entry};`,
     `Object.keys(moved).forEach((name) => { moved[name] = ${entry}; });`,
@@ -168,11 +163,11 @@ export interface EditedChart {
 }
 
 /** The kinds take turns. Edits of guards come first, because their faults need several levels of nesting. */
-export function editedChart(seed: number, style: Style): EditedChart {
+export function editedChart(seed: number): EditedChart {
   const random = new SeededRandom(seed);
   const [kind, last] = edits[seed % edits.length] as [string, Edit];
   const earlier = Array.from({ length: random.pick([0, 2, 4]) }, () => random.pick([nest, nest, negate]));
-  const text = [...earlier, last].reduce((before, edit) => edit(before, random, style), chartText(style));
+  const text = [...earlier, last].reduce((before, edit) => edit(before, random), chartText);
   const events = /type Sent = (.*);/.exec(text)?.[1]?.split(' | ') ?? [];
   return { seed, kind, text, events: events.map((quoted) => quoted.slice(1, -1)) };
 }

@@ -4,14 +4,12 @@
 
 import { guardText } from '../../lib/chart/guard.ts';
 import {
-  type AnyChart,
   type Branch,
+  type Chart,
   type ChartState,
   candidatesOf,
   endsChart,
   leavesOf,
-  lineage,
-  listsFor,
   type Trigger,
   titleOf,
   triggerText,
@@ -20,18 +18,19 @@ import { caseText, coverAllCases, takenBranches, uncoveredCase } from '../guard-
 import type { Refusals } from '../refusal.ts';
 
 /** True if one of these branches is taken in every possible case. */
-function completes(chart: AnyChart, branches: readonly Branch[]): boolean {
+function completes(chart: Chart, branches: readonly Branch[]): boolean {
   return branches.length > 0 && coverAllCases(branches, chart.exclusions);
 }
 
-export function checkCompleteness(chart: AnyChart, refusals: Refusals): void {
+export function checkCompleteness(chart: Chart, refusals: Refusals): void {
   const cases = [
     ...leavesOf(chart.root)
       .filter((leaf) => !endsChart(leaf))
       .flatMap((leaf) => [
-        ...chart.events
-          .map(({ name }) => ({ leaf, trigger: { kind: 'on', event: name } as const }))
-          .filter((each) => concerns(chart, each) && !isTransient(chart, leaf)),
+        ...(isTransient(chart, leaf) ? [] : chart.events).map(({ name }) => ({
+          leaf,
+          trigger: { kind: 'on', event: name } as const,
+        })),
         { leaf, trigger: { kind: 'always' } as const },
       ]),
     ...chart.states.flatMap((state) =>
@@ -43,21 +42,9 @@ export function checkCompleteness(chart: AnyChart, refusals: Refusals): void {
 }
 
 /** True if an eventless transition always leaves the state, so that no event can arrive in it. */
-function isTransient(chart: AnyChart, leaf: ChartState): boolean {
+function isTransient(chart: Chart, leaf: ChartState): boolean {
   const branches = candidatesOf(leaf, { kind: 'always' });
   return branches.every(({ target }) => target !== undefined) && completes(chart, branches);
-}
-
-/**
- * True if this leaf must handle the event. In a parallel chart, it need not if its region never mentions the
- * event and another region does.
- */
-function concerns({ root }: AnyChart, { leaf, trigger }: Case): boolean {
-  if (root.kind !== 'parallel') return true;
-  const mentions = (state: ChartState): boolean =>
-    listsFor(state, trigger).length > 0 || state.children.some(mentions);
-  const region = root.children.find((each) => lineage(leaf).includes(each));
-  return region === undefined || mentions(region) || !root.children.some(mentions);
 }
 
 /**
@@ -69,7 +56,7 @@ interface Case {
 }
 
 /** Reports an error if the trigger can go unhandled in this state. Returns the branches that can be taken. */
-function checkCase(chart: AnyChart, { leaf, trigger }: Case, refusals: Refusals): readonly Branch[] {
+function checkCase(chart: Chart, { leaf, trigger }: Case, refusals: Refusals): readonly Branch[] {
   const branches = candidatesOf(leaf, trigger);
   const [first] = branches;
   const mayBeUnhandled = trigger.kind === 'always' || leaf.kind === 'final';
@@ -81,26 +68,26 @@ function checkCase(chart: AnyChart, { leaf, trigger }: Case, refusals: Refusals)
   const uncovered = mayBeUnhandled ? undefined : uncoveredCase(branches, chart.exclusions);
   if (uncovered !== undefined) {
     const problem = `${where} has no branch for the case: ${caseText(uncovered)}.`;
-    refusals.add(first.location, problem, fixForUncoveredCase(chart), {
+    refusals.add(first.location, problem, fixForUncoveredCase, {
       topic: `open ${triggerText(trigger)}`,
     });
   }
   return takenBranches(branches, chart.exclusions);
 }
 
-const fixForUncoveredCase = ({ ignoring }: AnyChart) =>
-  `Add a branch for this case, or end the list with ${ignoring}. If it cannot happen, declare that in ` +
+const fixForUncoveredCase =
+  "Add a branch for this case, or end the list with ignore('why'). If it cannot happen, declare that in " +
   'meta.exclusive, meta.atMostOne or meta.implies of the machine.';
 
-function refuseUnhandled(chart: AnyChart, { leaf, trigger }: Case, refusals: Refusals): void {
+function refuseUnhandled(chart: Chart, { leaf, trigger }: Case, refusals: Refusals): void {
   const event = triggerText(trigger);
   const problem = `State '${titleOf(chart, leaf)}' neither handles nor ignores ${event}.`;
   const key = /^\w+( |$)/.test(event) ? event : `'${event}'`;
-  const fix = `Add a branch for it under \`on\`, or \`${key}: ${chart.ignoring}\`, here or in a parent state.`;
+  const fix = `Add a branch for it under \`on\`, or \`${key}: ignore('why')\`, here or in a parent state.`;
   refusals.add(leaf.location, problem, fix, { topic: `unhandled ${event}` });
 }
 
-function checkShadows(chart: AnyChart, taken: ReadonlySet<Branch>, refusals: Refusals): void {
+function checkShadows(chart: Chart, taken: ReadonlySet<Branch>, refusals: Refusals): void {
   for (const branch of chart.branches) {
     if (taken.has(branch) || !hasKnownEvent(chart, branch)) continue;
     const guard = branch.guard === undefined ? 'without a guard' : `with guard ${guardText(branch.guard)}`;
@@ -115,7 +102,7 @@ function checkShadows(chart: AnyChart, taken: ReadonlySet<Branch>, refusals: Ref
 }
 
 /** A branch for an unknown event is refused elsewhere. */
-function hasKnownEvent(chart: AnyChart, branch: Branch): boolean {
+function hasKnownEvent(chart: Chart, branch: Branch): boolean {
   const { trigger } = branch;
   return trigger.kind !== 'on' || chart.events.some((event) => event.name === trigger.event);
 }

@@ -1,6 +1,6 @@
 /** Checks that eventless transitions terminate: a cycle that no guard can break would loop forever. */
 
-import { type AnyChart, type Branch, type ChartState, candidatesOf, leavesOf, titleOf } from '../chart.ts';
+import { type Branch, type Chart, type ChartState, candidatesOf, leavesOf, titleOf } from '../chart.ts';
 import { planOf } from '../exits-and-entries.ts';
 import { coverAllCases, takenBranches } from '../guard-cases.ts';
 import type { Refusals } from '../refusal.ts';
@@ -8,7 +8,7 @@ import type { Refusals } from '../refusal.ts';
 /** For each leaf that is left immediately whatever its guards return, the branches that may leave it. */
 type TransientStates = ReadonlyMap<ChartState, readonly Branch[]>;
 
-export function checkSettling(chart: AnyChart, refusals: Refusals): void {
+export function checkSettling(chart: Chart, refusals: Refusals): void {
   const transient = transientLeaves(chart);
   for (const leaf of transient.keys()) {
     const cycle = cycleFrom(leaf, transient);
@@ -29,7 +29,7 @@ export function checkSettling(chart: AnyChart, refusals: Refusals): void {
  * The transient leaves from which eventless transitions lead only to other transient leaves, so that a step
  * that enters one never ends.
  */
-function transientLeaves(chart: AnyChart): TransientStates {
+function transientLeaves(chart: Chart): TransientStates {
   const transient = new Map<ChartState, readonly Branch[]>();
   for (const leaf of leavesOf(chart.root)) transient.set(leaf, certainBranches(chart, leaf));
   let before: number;
@@ -48,7 +48,7 @@ function transientLeaves(chart: AnyChart): TransientStates {
  * each has a target or an action. Otherwise returns none. The result is in reverse order, so that errors
  * point to the last branch, which has the fewest guards.
  */
-function certainBranches(chart: AnyChart, leaf: ChartState): readonly Branch[] {
+function certainBranches(chart: Chart, leaf: ChartState): readonly Branch[] {
   const branches = leaf.kind === 'final' ? [] : candidatesOf(leaf, { kind: 'always' });
   if (branches.length === 0 || !coverAllCases(branches, chart.exclusions)) return [];
   const taken = takenBranches(branches, chart.exclusions);

@@ -1,12 +1,12 @@
 /** Checks that every state is reachable and handles only known events. */
 
-import { type AnyChart, type ChartState, endsChart, leavesOf, titleOf, triggerText } from '../chart.ts';
+import { type Chart, type ChartState, endsChart, leavesOf, titleOf, triggerText } from '../chart.ts';
 import { fixForUndeclared, undeclaredName } from '../diagnostics/suggestions.ts';
 import { activeLeaves, initialPlan, planOf } from '../exits-and-entries.ts';
 import type { Refusals } from '../refusal.ts';
 
 export interface Checked {
-  readonly chart: AnyChart;
+  readonly chart: Chart;
   /**
    * False if the chart uses an unsupported feature that may lead to a state. Reachability is then unknown.
    */
@@ -19,7 +19,7 @@ export function checkStates({ chart, hasAllPaths }: Checked, refusals: Refusals)
   refuseUnknownEvents(chart, refusals);
 }
 
-function refuseUnreachable(chart: AnyChart, refusals: Refusals): void {
+function refuseUnreachable(chart: Chart, refusals: Refusals): void {
   const reached = reachableLeaves(chart);
   const isReached = (state: ChartState) => leavesOf(state).some((leaf) => reached.has(leaf));
   for (const state of chart.states) {
@@ -30,10 +30,8 @@ function refuseUnreachable(chart: AnyChart, refusals: Refusals): void {
   }
 }
 
-function reachableLeaves(chart: AnyChart): ReadonlySet<ChartState> {
-  const { root } = chart;
-  const starts = root.kind === 'parallel' ? root.children : [root];
-  const reached = new Set(starts.map((state) => initialPlan(state).leaf));
+function reachableLeaves(chart: Chart): ReadonlySet<ChartState> {
+  const reached = new Set([initialPlan(chart.root).leaf]);
   // Iterating over a Set also visits the elements that are added meanwhile.
   for (const leaf of reached) {
     for (const branch of chart.branches) {
@@ -47,7 +45,7 @@ function reachableLeaves(chart: AnyChart): ReadonlySet<ChartState> {
  * Refuses nested final states in a chart with eventless transitions. On entering such a state, XState raises
  * a done event and re-evaluates `always`, but the generated code does not.
  */
-export function refuseNestedFinalStates(chart: AnyChart, refusals: Refusals): void {
+export function refuseNestedFinalStates(chart: Chart, refusals: Refusals): void {
   const hasAlways = chart.branches.some((branch) => branch.trigger.kind === 'always');
   for (const state of chart.states) {
     if (!hasAlways || state.kind !== 'final' || state.parent?.parent === undefined) continue;
@@ -61,7 +59,7 @@ export function refuseNestedFinalStates(chart: AnyChart, refusals: Refusals): vo
 }
 
 /** A top-level final state terminates the machine, so it must have no substates or transitions. */
-function refuseFinalWithContents(chart: AnyChart, refusals: Refusals): void {
+function refuseFinalWithContents(chart: Chart, refusals: Refusals): void {
   for (const state of chart.states.filter(endsChart)) {
     const [child] = state.children;
     const [list] = state.lists;
@@ -73,7 +71,7 @@ function refuseFinalWithContents(chart: AnyChart, refusals: Refusals): void {
   }
 }
 
-export function refuseUnknownEvents(chart: AnyChart, refusals: Refusals): void {
+function refuseUnknownEvents(chart: Chart, refusals: Refusals): void {
   const known = chart.events.map((event) => event.name);
   // A missing timeout event of a parent is reported by the checks of its child.
   const timeouts = chart.children.map(({ childOf }) => `${childOf?.one}Timeout`.toLowerCase());

@@ -3,8 +3,8 @@
  */
 
 import {
-  type AnyChart,
   type BranchList,
+  type Chart,
   type ChartState,
   leavesOf,
   lineage,
@@ -18,7 +18,7 @@ import type { Refusals } from '../refusal.ts';
 import type { SourceLocation } from '../spec-source.ts';
 
 interface Timed {
-  readonly chart: AnyChart;
+  readonly chart: Chart;
   readonly syntax: ChartSyntax;
 }
 
@@ -73,7 +73,7 @@ function refuseDuration(name: string, length: unknown, location: SourceLocation,
  * Refuses a timer with the same name as a timer of an ancestor state. The runtime keeps one timer per name,
  * so leaving the inner state would also cancel the ancestor's timer.
  */
-function refuseSharedTimers(chart: AnyChart, refusals: Refusals): void {
+function refuseSharedTimers(chart: Chart, refusals: Refusals): void {
   for (const state of chart.states) {
     for (const timer of state.timers) {
       const owner = lineage(state)
@@ -119,7 +119,7 @@ function isCoextensive(inner: ChartState, outer: ChartState): boolean {
 }
 
 function refuseStarved(
-  chart: AnyChart,
+  chart: Chart,
   list: BranchList,
   { state, shorter, longer, condition }: Race & Timing,
   refusals: Refusals,

@@ -73,14 +73,13 @@ export class ActorRunner {
     });
     for (const cause of tree.errors) this.#rejectUnmodelled(subject, cause);
     const { status, error } = tree.root.getSnapshot();
-    const { taken, hasEffects, notRun, delivered, missingIds, missingDelays, toParent } = tree;
+    const { taken, notRun, delivered, missingIds, missingDelays, toParent } = tree;
     const failure = status === 'error' ? messageOf(error) : null;
     const passed = tree.published.slice(0, -1).map((state) => ({ ...state, actor: this.name }));
     return {
       ...captured,
       passed,
       taken,
-      hasEffects,
       notRun,
       delivered,
       missingIds,

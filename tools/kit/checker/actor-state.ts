@@ -103,8 +103,6 @@ export interface ActorStep {
   readonly taken: readonly AnyTransitionDefinition[];
   /** The message of an error that has stopped the actor, or null. */
   readonly error: string | null;
-  /** True if the step has a custom action, which was not run, or a `sendTo`. */
-  readonly hasEffects?: boolean;
   /** The states before `after` that subscribers see, because the actor got further events in the step. */
   readonly passed?: readonly ActorState[];
   readonly notRun?: readonly UnrunCode[];

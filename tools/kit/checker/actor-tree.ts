@@ -58,8 +58,6 @@ export class ActorTree {
   /** The events that the actors of the tree were sent. */
   readonly delivered: Delivery[] = [];
   readonly timers = new TreeTimers();
-  /** True if the step has a custom action or a `sendTo`. */
-  hasEffects = false;
   readonly notRun: UnrunCode[] = [];
   /** The ids for which `system.get` has found no actor. */
   readonly missingIds: string[] = [];
@@ -288,7 +286,6 @@ export class ActorTree {
   #isInternal({ type, params, exec }: ExecutableActionObject, actor: LiveActor): boolean {
     // XState binds its own actions. The name alone would also admit a custom action called 'xstate.emit'.
     const isBuiltIn = type.startsWith('xstate.') && exec?.name.startsWith('bound execute') === true;
-    if (isBuiltIn ? type === 'xstate.sendTo' : exec !== undefined) this.hasEffects = true;
     if (!isBuiltIn) {
       const isNamed = (actor.logic as AnyStateMachine).implementations.actions[type] === exec;
       this.notRun.push({ kind: 'custom action', name: isNamed ? type : null, code: exec });

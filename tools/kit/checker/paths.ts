@@ -31,7 +31,7 @@ const exploredStates = 50_000;
 
 /**
  * Returns a shortest path from the initial state to each transition that the actor takes in the system.
- * Model-based tests replay these paths on the compiled chart.
+ * Model-based tests replay these paths on a running actor.
  */
 export function paths<All extends Actors, Name extends keyof All & string>(
   given: System<All>,

@@ -51,7 +51,7 @@ export async function runProjectCommand({
   }
 }
 
-/** Imported lazily, because XState and the compiler take a second to load. */
+/** Imported lazily, because XState and TypeScript take a second to load. */
 async function addProjectCommands(program: Command, end: (exitCode: number) => void): Promise<void> {
   const { exploreCommand, simulateCommand } = await import('./explore-command.ts');
   const { generateCommand } = await import('./generate-command.ts');

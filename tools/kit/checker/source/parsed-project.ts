@@ -4,7 +4,7 @@ import { dirname, relative } from 'node:path';
 import { Project, type SourceFile, ts } from 'ts-morph';
 import { repository } from '../../../build/repository.ts';
 import { baseOptions } from '../../../generate/spec-source.ts';
-import { tsconfigOf } from '../../compiler/tsconfig.ts';
+import { tsconfigOf } from '../../generator/tsconfig.ts';
 
 /** Tests and the example project import the kit by its path. */
 const isOfKit = (path: string) =>

@@ -1,5 +1,5 @@
 /**
- * The compiled charts in a program: a lock server that keeps its state in a file, and two clients. Here they
+ * The charts in a program: a lock server that keeps its state in a file, and two clients. Here they
  * share a process; in production, `send` would write to a socket.
  */
 

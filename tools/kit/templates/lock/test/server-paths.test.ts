@@ -1,4 +1,4 @@
-/** The compiled server responds like the chart, along a shortest path to each transition. */
+/** The running server responds as the model checker expects, along a shortest path to each transition. */
 
 import { expect, test, vi } from 'vitest';
 import { paths } from '../../../checker/index.ts';

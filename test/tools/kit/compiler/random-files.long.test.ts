@@ -1,3 +1,0 @@
-/** Compiles more files. */
-
-import './random-files.system.test.ts';

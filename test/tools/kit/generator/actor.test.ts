@@ -1,0 +1,257 @@
+/** The generated actor: queue, timers, storage and invoked work. */
+
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { assign, createMachine, emit, sendTo, spawnChild, stopChild } from 'xstate';
+import { createActor, type Port } from '../../../../tools/kit/generator/templates/actor.ts';
+import { chartOf } from '../../../../tools/kit/generator/templates/raftchart/chart.ts';
+
+interface Bell {
+  readonly value: 'quiet' | 'ringing';
+  readonly context: { readonly rings: number };
+}
+
+/** Rings for 100 ms. `Asked` starts work; its result is the number of rings. */
+const bellWith = (actions: object) =>
+  chartOf<Bell, { type: 'Pressed' | 'Asked' }, { type: 'Rang'; times: number }, undefined>(
+    createMachine({
+      context: { rings: 0 },
+      initial: 'quiet',
+      states: { quiet: {}, ringing: { after: { 100: { target: 'quiet', actions: 'silence' } } } },
+      on: {
+        Asked: { actions: spawnChild('ask', { id: 'asking', input: 'how often?' }) },
+        'xstate.done.actor.asking': { actions: assign({ rings: ({ event }) => event.output }) },
+        Pressed: {
+          target: '.ringing',
+          actions: [
+            stopChild('asking'),
+            assign({ rings: ({ context }) => context.rings + 1 }),
+            emit(({ context }) => ({ type: 'Rang', times: context.rings })),
+            'ring',
+          ],
+        },
+      },
+    }).provide({ actions: actions as never }),
+  );
+const bell = bellWith({});
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+it('handles events in their order, also those from before the start and from listeners', () => {
+  const heard: number[] = [];
+  const actor = createActor(bell);
+  actor.on('*', ({ times }) => {
+    heard.push(times);
+    if (times < 3) actor.send({ type: 'Pressed' });
+    heard.push(-times);
+  });
+
+  actor.send({ type: 'Pressed' });
+  const before = actor.getSnapshot();
+  actor.start();
+
+  expect(before).toBeUndefined();
+  expect(heard).toEqual([1, -1, 2, -2, 3, -3]);
+});
+
+it('restarts a timer that was cancelled, and runs none after it has stopped', () => {
+  const actor = createActor(bell);
+  actor.start();
+
+  actor.send({ type: 'Pressed' });
+  vi.advanceTimersByTime(99);
+  actor.send({ type: 'Pressed' });
+  vi.advanceTimersByTime(99);
+  const late = actor.getSnapshot()?.value;
+  vi.advanceTimersByTime(1);
+  const quiet = actor.getSnapshot()?.value;
+  actor.send({ type: 'Pressed' });
+  actor.stop();
+
+  expect([late, quiet]).toEqual(['ringing', 'quiet']);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+it('handles no more events after a listener has stopped it', () => {
+  const heard: number[] = [];
+  const actor = createActor(bell);
+  actor.on('*', ({ times }) => {
+    heard.push(times);
+    actor.send({ type: 'Pressed' });
+    actor.stop();
+  });
+  actor.start();
+
+  actor.send({ type: 'Pressed' });
+  actor.send({ type: 'Pressed' });
+
+  expect(heard).toEqual([1]);
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+it('emits the events of a step after its context was saved', async () => {
+  const log: string[] = [];
+  const saves: (() => void)[] = [];
+  const save = ({ rings }: Bell['context']) => {
+    log.push(`save ${rings}`);
+    return new Promise<void>((resolve) => saves.push(resolve));
+  };
+  const actor = createActor(bell, { save });
+  actor.on('*', ({ times }) => void log.push(`rang ${times}`));
+  const finishSave = async () => {
+    await expect.poll(() => saves).not.toEqual([]);
+    saves.shift()?.();
+  };
+
+  actor.start();
+  actor.send({ type: 'Pressed' });
+  actor.send({ type: 'Pressed' });
+  for (let count = 0; count < 3; count += 1) await finishSave();
+  await expect.poll(() => log).toContain('rang 2');
+
+  expect(log.slice(0, 5)).toEqual(['save 0', 'save 1', 'rang 1', 'save 2', 'rang 2']);
+});
+
+it('reports the result of invoked work, unless the chart has stopped it', async () => {
+  const ask = vi.fn(async (question: string) => question.length);
+  const actor = createActor(bell, { actors: { ask } });
+  actor.start();
+
+  actor.send({ type: 'Asked' });
+  actor.send({ type: 'Pressed' });
+  await expect.poll(() => ask).toHaveBeenCalledTimes(1);
+  const stopped = actor.getSnapshot()?.context.rings;
+  actor.send({ type: 'Asked' });
+  await expect.poll(() => actor.getSnapshot()?.context.rings).toBe(10);
+
+  expect(stopped).toBe(1);
+});
+
+it('runs work that receives and sends events, until the chart stops it', () => {
+  const end = vi.fn();
+  const caller = bellWith({ silence: sendTo('asking', { type: 'Hurry' }) });
+  const actor = createActor(caller, {
+    actors: {
+      ask: (_input, { receive, send }) => {
+        receive(() => send({ type: 'xstate.done.actor.asking', output: 7 }));
+        return end;
+      },
+    },
+  });
+  actor.start();
+
+  actor.send({ type: 'Pressed' });
+  actor.send({ type: 'Asked' });
+  vi.advanceTimersByTime(100);
+  const rings = actor.getSnapshot()?.context.rings;
+  actor.send({ type: 'Pressed' });
+
+  expect({ rings, ends: end.mock.calls.length }).toEqual({ rings: 7, ends: 1 });
+});
+
+it('sends events to the actors of the program, and stops if the failure of work has no transition', () => {
+  const root = { send: vi.fn() };
+  const caller = bellWith({ ring: sendTo(({ system }) => system.get('root'), { type: 'Rang' }) });
+  const ask = () => {
+    throw new Error('The line is dead.');
+  };
+  const actor = createActor(caller, { actors: { ask }, system: { root } });
+  actor.start();
+
+  actor.send({ type: 'Pressed' });
+  actor.send({ type: 'Asked' });
+  actor.send({ type: 'Pressed' });
+
+  expect(root.send.mock.calls).toEqual([[{ type: 'Rang' }]]);
+  expect(() => vi.runAllTimers()).toThrow('The line is dead.');
+});
+
+describe('while a context is being saved, work', () => {
+  function savingBell() {
+    const saved = Promise.resolve();
+    const end = vi.fn();
+    const ports: Port[] = [];
+    const ask = (_: never, port: Port) => ports.push(port) && end;
+    const actor = createActor(bell, { save: () => saved, actors: { ask: ask as never } });
+    actor.start();
+    actor.send({ type: 'Asked' });
+    return { actor, ports, end };
+  }
+
+  it('does not start after the actor has stopped', async () => {
+    const { actor, ports } = savingBell();
+
+    actor.stop();
+    await vi.runAllTimersAsync();
+
+    expect(ports).toEqual([]);
+  });
+
+  it('whose state was left sends no events, and is ended by stop', async () => {
+    const { actor, ports, end } = savingBell();
+    await vi.runAllTimersAsync();
+    actor.send({ type: 'Pressed' });
+
+    ports[0]?.send({ type: 'Pressed' });
+    actor.stop();
+
+    expect([actor.getSnapshot()?.context.rings, end.mock.calls.length]).toEqual([1, 1]);
+  });
+});
+
+it('replaces inline logic by its id, and reports each transition by its number', async () => {
+  const took = vi.fn();
+  const machine = createMachine({
+    on: { Other: {} },
+    initial: 'loading',
+    states: { loading: { invoke: { id: 'load', src: createMachine({}), onDone: 'loaded' } }, loaded: {} },
+  });
+  const actor = createActor(chartOf(machine), { actors: { load: async () => 1 }, took });
+
+  actor.start();
+  await vi.runAllTimersAsync();
+
+  expect([actor.getSnapshot()?.value, took.mock.calls]).toEqual(['loaded', [[1]]]);
+});
+
+it('names the actor that has no logic', () => {
+  const actor = createActor(bell);
+  actor.start();
+
+  actor.send({ type: 'Asked' });
+
+  expect(() => vi.runAllTimers()).toThrow("createActor() needs the option actors: { 'ask': … }.");
+});
+
+it('stops children without an id when the chart ends', () => {
+  const end = vi.fn();
+  const machine = createMachine({
+    entry: [spawnChild('work'), spawnChild('work')],
+    initial: 'open',
+    states: { open: { on: { Closed: 'closed' } }, closed: { type: 'final' } },
+  });
+  const actor = createActor(chartOf(machine), { actors: { work: () => end } });
+  actor.start();
+
+  actor.send({ type: 'Closed' });
+
+  expect(end).toHaveBeenCalledTimes(2);
+});
+
+it('ignores a callback that has thrown', () => {
+  const actions = vi.fn();
+  const machine = createMachine({ invoke: { src: 'work', onError: {} }, on: { Late: { actions } } });
+  const work = (_: never, { send }: Port) => {
+    setTimeout(send, 1, { type: 'Late' });
+    throw new Error('The line is dead.');
+  };
+
+  createActor(chartOf(machine), { actors: { work } }).start();
+  vi.runAllTimers();
+
+  expect(actions).not.toHaveBeenCalled();
+});
+
+it('refuses a copy of a chart, whose changes XState would ignore', () => {
+  expect(() => createActor({ ...bell, delays: { after100: 1 } })).toThrow('not a machine or a copy');
+});

@@ -1,0 +1,90 @@
+/** What an ordinary chart may not contain: each with its location, the reason and a fix. */
+
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { generatedHeader, generateProject } from '../../../../tools/kit/generator/generate-project.ts';
+import { SpecFixture } from '../../generate/spec-fixture.ts';
+
+let fixture: SpecFixture;
+beforeEach(() => {
+  fixture = new SpecFixture();
+});
+afterEach(() => fixture.remove());
+
+it.each([
+  ["import { Machine } from 'xstate';\nexport const gate = Machine({});", 1, 4, 'Machine'],
+  [
+    "import { createMachine } from 'xstate';\nexport const gate = createMachine({\n  on: { A: { cond: () => true } },\n});",
+    3,
+    4,
+    'cond',
+  ],
+  [
+    "import { assign, createMachine } from 'xstate';\nexport const gate = createMachine({\n  entry: assign({ n: (context, event) => context.n + 1 }),\n});",
+    3,
+    4,
+    '(context, event)',
+  ],
+  ["import { createMachine, types } from 'xstate';\nexport const gate = createMachine({});", 1, 6, 'types'],
+])('says that XState 5 is needed for a chart of another version', async (text, line, version, name) => {
+  fixture.write({ 'spec/gate.machine.ts': text });
+
+  const { refusals } = await generateProject(fixture.root, { check: false });
+
+  expect(refusals).toMatchObject([
+    {
+      location: `spec/gate.machine.ts:${line}`,
+      problem: `This chart is written for XState ${version}: it uses '${name}'. The generator needs XState 5.`,
+    },
+  ]);
+});
+
+it('refuses a machine that depends on the parameters of a function, and no other function', async () => {
+  const made = (parameter: string) => `import { createMachine } from 'xstate';
+export function createGate(${parameter}) {
+  return createMachine({ id: 'gate', on: { Opened: {} } });
+}
+`;
+
+  fixture.write({ 'spec/gate.machine.ts': made('_name: string') });
+  const { refusals } = await generateProject(fixture.root, { check: false });
+  fixture.write({ 'spec/gate.machine.ts': made('') });
+  const { files } = await generateProject(fixture.root, { check: false });
+
+  expect(refusals).toMatchObject([
+    {
+      location: 'spec/gate.machine.ts:3',
+      problem: 'This machine is created by a function with parameters, for which its module has no values.',
+    },
+  ]);
+  expect(files.at(-1)?.text).toContain('export const gate');
+});
+
+it.each([
+  ["entry: 'rnig'", "The action 'rnig' is not declared."],
+  ["on: { A: { actions: { type: 'rnig' } } }", "The action 'rnig' is not declared."],
+  ['after: { soon: {} }', "The delay 'soon' is not declared."],
+])('refuses `%s`, which XState would accept silently', async (config, problem) => {
+  fixture.write({
+    'spec/gate.machine.ts': `import { createMachine } from 'xstate';\nexport const gate = createMachine({ ${config} });`,
+  });
+
+  const { refusals } = await generateProject(fixture.root, { check: false });
+
+  expect(refusals).toMatchObject([{ location: 'spec/gate.machine.ts:2', problem }]);
+});
+
+it('refuses spawned logic that the output of an earlier kit took from the program', async () => {
+  fixture.write({
+    'generated/actor.ts': generatedHeader,
+    'generated/gate.ts': `${generatedHeader}\neffects.invoke('', 'mailer', undefined);`,
+    'spec/gate.machine.ts': `import { createMachine, spawnChild } from 'xstate';
+const mailer = createMachine({});
+export const gate = createMachine({ entry: spawnChild(mailer) });`,
+  });
+
+  const { refusals } = await generateProject(fixture.root, { check: false });
+
+  expect(refusals).toMatchObject([
+    { location: 'spec/gate.machine.ts:3', fix: expect.stringContaining("'mailer'") },
+  ]);
+});

@@ -1,0 +1,43 @@
+/** Generated code uses private parts of XState, so it is tested with both ends of the supported range. */
+
+import { spawnSync } from 'node:child_process';
+import { cpSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { repository } from '../../../../tools/build/repository.ts';
+import { nativeCompiler } from '../../../../tools/generate/native-compiler.ts';
+import { linkPackage } from '../../../product/packaging/packed-package.ts';
+import { newDirectory } from '../../../setup/new-directory.ts';
+
+const lock = 'tools/kit/templates/lock';
+const tests = 'test/tools/kit/generator';
+
+it.each(['xstate-oldest', 'xstate-newest'])(
+  'generated code passes its tests and type check with %s',
+  (version) => {
+    const cwd = newDirectory();
+    linkPackage(cwd, 'xstate', version);
+    for (const name of ['vitest', '@types/node']) linkPackage(cwd, name);
+    // Copies, because Node would resolve the imports of a link in the repository.
+    for (const folder of ['tools/kit/generator/templates', 'tools/lib/seeded-random.ts', lock, tests])
+      cpSync(join(repository, folder), join(cwd, folder), { recursive: true });
+    const test = {
+      include: [`${tests}/*.test.ts`],
+      exclude: ['**/*.system.*'],
+      testTimeout: 900_000,
+      maxWorkers: 1,
+    };
+    const tsconfig = { extends: `./${lock}/tsconfig.json`, include: [`${lock}/program.ts`] };
+    writeFileSync(join(cwd, 'vitest.config.mjs'), `export default ${JSON.stringify({ test })};`);
+    writeFileSync(join(cwd, 'tsconfig.json'), JSON.stringify(tsconfig));
+
+    const tested = spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', 'run'], {
+      cwd,
+      encoding: 'utf8',
+    });
+    const checked = spawnSync(nativeCompiler, { cwd, encoding: 'utf8' });
+
+    expect(tested.status, tested.stdout + tested.stderr).toBe(0);
+    expect(checked.status, checked.stdout).toBe(0);
+  },
+);

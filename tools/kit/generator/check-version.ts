@@ -1,0 +1,120 @@
+/** Detects charts that were written for another version of XState or of the kit, or that need arguments. */
+
+import { literalIn } from '../../generate/chart-syntax.ts';
+import { calleeOf } from '../../generate/machine-calls.ts';
+import type { Refusals } from '../../generate/refusal.ts';
+import { callsIn, Node, type SourceFile } from '../../generate/spec-source.ts';
+import type { ProjectSource } from './project-source.ts';
+
+const isFunction = (node: Node) =>
+  Node.isArrowFunction(node) ||
+  Node.isFunctionExpression(node) ||
+  Node.isFunctionDeclaration(node) ||
+  Node.isMethodDeclaration(node);
+
+/** Exports of XState 4 that version 5 does not have. */
+const oldExports = [
+  'Machine',
+  'actions',
+  'choose',
+  'doneInvoke',
+  'escalate',
+  'pure',
+  'respond',
+  'send',
+  'spawn',
+];
+const oldKeys = ['cond', 'predictableActionArguments', 'schema', 'services', 'tsTypes'];
+const oldMethods = ['withConfig', 'withContext'];
+/** Exports of XState 6 that version 5 does not have. */
+const newExports = ['createAsyncLogic', 'createCallbackLogic', 'createListenLogic', 'types'];
+
+/** Returns true if it has refused the file. */
+export function refuseOtherVersion(source: ProjectSource, file: SourceFile, refusals: Refusals): boolean {
+  const imported = file
+    .getImportDeclarations()
+    .filter((each) => each.getModuleSpecifierValue() === 'xstate')
+    .flatMap((each) => each.getNamedImports());
+  if (imported.length === 0) return false;
+  const exportIn = (names: readonly string[]) => imported.find((each) => names.includes(each.getName()));
+  const old =
+    exportIn(oldExports) ??
+    file.forEachDescendant((each) => (isOld(each) || isOldAssigner(each) ? each : undefined));
+  const found = old ?? exportIn(newExports);
+  if (found === undefined) return false;
+  const name = Node.isImportSpecifier(found) ? found.getName() : (found.getText().split(' =>')[0] ?? '');
+  const problem = `This chart is written for XState ${old === undefined ? 6 : 4}: it uses '${name}'. The generator needs XState 5.`;
+  const fix =
+    old === undefined
+      ? 'Write the chart with setup() and createMachine() of XState 5.'
+      : 'Convert the chart first: https://stately.ai/docs/migration.';
+  refusals.add(source.location(found), problem, fix, { rank: 'cause' });
+  return true;
+}
+
+/** Returns true if it has refused the file. */
+export function refuseFactory(source: ProjectSource, file: SourceFile, refusals: Refusals): boolean {
+  const calls = callsIn(file).filter((call) => calleeOf(call) === 'createMachine');
+  const [first] = calls;
+  const hasParameters = (call: Node) => (call.getFirstAncestor(isFunction)?.getParameters().length ?? 0) > 0;
+  if (first === undefined || !calls.every(hasParameters)) return false;
+  const problem =
+    'This machine is created by a function with parameters, for which its module has no values.';
+  const fix = 'Export the machine itself, and pass the parameters as `input`.';
+  refusals.add(source.location(first), problem, fix, { rank: 'cause' });
+  return true;
+}
+
+/**
+ * Kits up to 0.3.0 took `spawnChild(mailer)` for `spawnChild('mailer')`, and ran what the program passed
+ * under that name. XState would silently run the chart's own logic. `outputs` are that kit's modules.
+ */
+export function refuseInlineSpawns(
+  source: ProjectSource,
+  outputs: readonly string[],
+  refusals: Refusals,
+): void {
+  for (const call of source.chartFiles.flatMap(callsIn).filter((each) => calleeOf(each) === 'spawnChild')) {
+    const name = call.getArguments()[0]?.getText();
+    if (literalIn(call.getArguments()[0] ?? call) !== undefined) continue;
+    if (!outputs.some((text) => text.includes(`'${name}',`))) continue;
+    const problem = `The \`actors\` option of createActor no longer replaces \`${name}\`, because it is spawned without a name.`;
+    refusals.add(source.location(call), problem, `Declare it in setup({ actors }), and spawn '${name}'.`);
+  }
+}
+
+/** The name of a property or of a method that only version 4 has. */
+function isOld(node: Node): boolean {
+  if (!Node.isIdentifier(node)) return false;
+  const parent = node.getParent();
+  if (Node.isPropertyAssignment(parent) || Node.isShorthandPropertyAssignment(parent))
+    return parent.getNameNode() === node && oldKeys.includes(node.getText()) && isInChart(parent);
+  return Node.isPropertyAccessExpression(parent) && oldMethods.includes(node.getText());
+}
+
+const argumentFields = ['context', 'event', 'self', 'system', 'spawn'];
+
+/** `(context, event) => context.count` in assign(): version 5 passes a single object. */
+function isOldAssigner(node: Node): boolean {
+  if (!isFunction(node)) return false;
+  const [first, second] = node.getParameters().map((each) => each.getNameNode());
+  const parent = node.getParent();
+  const call = Node.isPropertyAssignment(parent) ? parent.getParent().getParent() : parent;
+  if (!Node.isIdentifier(first) || call === undefined || calleeOf(call) !== 'assign') return false;
+  const isRead = node.forEachDescendant((each) =>
+    Node.isPropertyAccessExpression(each) &&
+    each.getExpression().getText() === first.getText() &&
+    !argumentFields.includes(each.getName())
+      ? true
+      : undefined,
+  );
+  const machine = call.getFirstAncestor((each) => calleeOf(each) === 'createMachine');
+  const hasTypes = Node.isCallExpression(machine) && machine.getTypeArguments().length > 1;
+  return isRead === true || (hasTypes && Node.isIdentifier(second));
+}
+
+/** False for application data, such as `assign({ services: [] })`. */
+function isInChart(property: Node): boolean {
+  const around = property.getFirstAncestor((each) => Node.isCallExpression(each) || isFunction(each));
+  return around !== undefined && ['createMachine', 'Machine'].includes(calleeOf(around));
+}

@@ -1,0 +1,105 @@
+/** Converts XState's snapshots to plain data and back. Programs may store that, so its form is fixed. */
+
+import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
+
+export interface Definition {
+  readonly machine: AnyStateMachine;
+  /** True if a state has XState's `value` and the list `active`, instead of one path. */
+  readonly isParallel: boolean;
+}
+
+export interface AnyState {
+  /** The path of the active state; with parallel states, the value of XState. */
+  readonly value: string | object;
+  readonly context: object;
+}
+
+interface PlainState extends AnyState {
+  /** In a parallel chart, paths by the path of the history state. Otherwise, one by that of its parent. */
+  readonly last?: Readonly<Record<string, string | readonly string[]>>;
+  /** The ids of the children that `value` does not imply. */
+  readonly spawned?: readonly string[];
+}
+
+export const nodesOf = (node: AnyStateNode): AnyStateNode[] => [
+  node,
+  ...Object.values(node.states).flatMap(nodesOf),
+];
+export const pathOf = ({ path }: AnyStateNode) => path.join('.');
+/** The root first, and the state itself last. */
+export const lineageOf = (node?: AnyStateNode): AnyStateNode[] =>
+  node === undefined ? [] : [...lineageOf(node.parent), node];
+export const isLeaf = ({ type, states }: AnyStateNode) =>
+  type !== 'history' && Object.keys(states).length === 0;
+const historiesOf = ({ root }: AnyStateMachine) => nodesOf(root).filter(({ type }) => type === 'history');
+
+export function activeIn(node: AnyStateNode, value: StateValue = {}): AnyStateNode[] {
+  const children = typeof value === 'string' ? [[value, {}] as const] : Object.entries(value);
+  return [node, ...children.flatMap(([key, inner]) => activeIn(node.states[key] as AnyStateNode, inner))];
+}
+
+/** Programs compare states by identity to see whether they have changed. */
+const states = new WeakMap<AnyMachineSnapshot, PlainState>();
+const snapshots = new WeakMap<PlainState, AnyMachineSnapshot>();
+
+export function stateOf(definition: Definition, snapshot: AnyMachineSnapshot): AnyState {
+  const known = states.get(snapshot);
+  if (known !== undefined) return known;
+  const { machine, isParallel } = definition;
+  const { value, context, status, output } = snapshot;
+  const active = activeIn(machine.root, value).map(pathOf);
+  const state = {
+    ...(isParallel ? { value, active } : { value: active[active.length - 1] ?? '' }),
+    context,
+    ...((isParallel || historiesOf(machine).length > 0) && { last: lastOf(definition, snapshot) }),
+    ...(status === 'done' && (isParallel || machine.config.output !== undefined) && { output }),
+  };
+  states.set(snapshot, state);
+  snapshots.set(state, snapshot);
+  return state;
+}
+
+function lastOf({ machine, isParallel }: Definition, { historyValue }: AnyMachineSnapshot) {
+  const last: Record<string, string | readonly string[]> = {};
+  for (const node of historiesOf(machine)) {
+    const recorded = historyValue[node.id] ?? [];
+    const parent = pathOf(node.parent ?? node);
+    if (recorded[0] === undefined) continue;
+    if (isParallel) last[pathOf(node)] = recorded.map(pathOf);
+    else if (node.history === 'deep') last[parent] = pathOf(recorded[0]);
+    // The path is that of a leaf. For a shallow history, any leaf of the recorded state means the same.
+    else last[parent] ??= pathOf(nodesOf(recorded[0]).find(isLeaf) ?? recorded[0]);
+  }
+  return last;
+}
+
+const invokedIn = ({ machine, value }: AnyMachineSnapshot) =>
+  activeIn(machine.root, value).flatMap(({ invoke }) => invoke.map(({ id }) => id));
+
+/** A state from which `snapshotOf` can go on, even if it was stored or copied. */
+export function resumableStateOf(definition: Definition, snapshot: AnyMachineSnapshot): AnyState {
+  // XState lists a child without an id as 'undefined'.
+  const known = ['undefined', ...invokedIn(snapshot)];
+  const spawned = Object.keys(snapshot.children).filter((id) => !known.includes(id));
+  return Object.assign(stateOf(definition, snapshot), spawned.length > 0 && { spawned });
+}
+
+export function snapshotOf({ machine, isParallel }: Definition, state: PlainState): AnyMachineSnapshot {
+  const known = snapshots.get(state);
+  if (known?.machine === machine && known.context === state.context) return known;
+  const nodeAt = (path: unknown) => nodesOf(machine.root).find((node) => pathOf(node) === path);
+  const historyValue: Record<string, AnyStateNode[]> = {};
+  for (const node of historiesOf(machine)) {
+    const paths = state.last?.[pathOf(isParallel ? node : (node.parent ?? node))];
+    if (paths === undefined) continue;
+    const nodes = [paths].flat().flatMap((path) => nodeAt(path) ?? []);
+    const siblings = nodes.flatMap(lineageOf).filter(({ parent }) => parent === node.parent);
+    historyValue[node.id] = node.history === 'deep' ? nodes : siblings;
+  }
+  const nested = nodeAt(state.value)?.path.reduceRight((inner: StateValue, key) => ({ [key]: inner }), {});
+  const value = nested ?? (state.value as StateValue);
+  const snapshot = machine.resolveState({ value, context: state.context, historyValue });
+  const ids = [...invokedIn(snapshot), ...(state.spawned ?? [])];
+  // The program runs the children, so only their ids are needed.
+  return { ...snapshot, children: Object.fromEntries(ids.map((id) => [id, { id }])) };
+}

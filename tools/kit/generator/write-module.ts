@@ -1,0 +1,120 @@
+/** Prints the module of a chart: its types, and a constant that refers to its machine. */
+
+import type { AnyStateNode } from 'xstate';
+import { pascal } from '../../generate/emit/names.ts';
+import { printValue } from '../../generate/emit-stately.ts';
+import { type ProjectChart, variableFor } from './project-chart.ts';
+import { timersOf } from './templates/raftchart/chart.ts';
+import { isLeaf, lineageOf, nodesOf, pathOf } from './templates/raftchart/plain-state.ts';
+
+export interface ModuleOptions {
+  /** The file from which the machine is imported: that of the chart, or its copy. */
+  readonly loaded: string;
+  /** The text of the module that this one replaces; empty if there is none. */
+  readonly previous: string;
+  /** Returns the specifier by which this module imports a file of the project. */
+  readonly link: (file: string) => string;
+}
+
+/**
+ * Kits up to 0.3.0 gave some charts without parallel states the state of a parallel one. Programs read and
+ * store that state, so this line in the module keeps its form.
+ */
+const KEEPS_FORM = '// The state of this chart keeps the form of a parallel chart.';
+
+/** Imported names begin with `$`, so that no name of a chart can collide with them. */
+export function writeModule(chart: ProjectChart, { loaded, previous, link }: ModuleOptions): string {
+  const { machine, source, exported, isFactory } = chart;
+  const type = pascal(chart.name);
+  const name = isFactory || exported === 'default' ? variableFor(chart.name) : exported;
+  const hasRegions = nodesOf(machine.root).some((node) => node.type === 'parallel');
+  const keepsForm = !hasRegions && (previous.includes('parallelChart<') || previous.includes(KEEPS_FORM));
+  const isParallel = hasRegions || keepsForm;
+  const typed = loaded === source ? 'typeof $machine' : 'typeof $typed';
+  const lines = [
+    `// Generated from ${source} by \`npx raftchart generate\`. Do not edit.`,
+    keepsForm ? KEEPS_FORM : [],
+    '',
+    "import type * as $xstate from 'xstate';",
+    loaded === source ? [] : `import type { ${exported} as $typed } from ${printValue(link(source))};`,
+    `import { ${exported} as $machine } from ${printValue(link(loaded))};`,
+    `import * as $kit from ${printValue(link('generated/raftchart/chart.ts'))};`,
+    '',
+    `type $Machine = ${isFactory ? `ReturnType<${typed}>` : typed};`,
+    '',
+    eventTypes(chart, type),
+    '',
+    `export interface ${type} {`,
+    stateFields(chart, isParallel).map((field) => `  readonly ${field};`),
+    '}',
+    `export type ${type}State = ${type};`,
+    '',
+    `export const ${name}: $kit.Chart<${type}, ${type}Event | ${type}Result, ${type}Emitted, ${type}Input> =`,
+    `  $kit.chartOf($machine${isFactory ? '()' : ''}${isParallel ? ', { isParallel: true }' : ''});`,
+    tagTable(machine.root, name, isParallel),
+  ];
+  return `${lines.flat().join('\n')}\n`;
+}
+
+const union = (members: readonly string[]) => [...new Set(members)].join(' | ') || 'never';
+const isState = ({ type }: AnyStateNode) => type !== 'history';
+
+function eventTypes({ machine }: ProjectChart, type: string): readonly string[] {
+  const handled = nodesOf(machine.root).flatMap(({ transitions }) => [...transitions.keys()]);
+  const results = handled.flatMap((event) => {
+    if (event.startsWith('xstate.done.')) return `{ type: ${printValue(event)}; output: any }`;
+    return event.startsWith('xstate.error.') ? `{ type: ${printValue(event)}; error: unknown }` : [];
+  });
+  const timers = [...timersOf(machine).values()].map(({ name }) => printValue(name));
+  return [
+    `export type ${type}Event = $kit.Loose<$xstate.EventFromLogic<$Machine>>;`,
+    `export type ${type}Emitted = $kit.Loose<$xstate.EmittedFrom<$Machine>>;`,
+    `export type ${type}Input = $xstate.InputFrom<$Machine>;`,
+    `export type ${type}Result = ${union(results)};`,
+    `export type ${type}Timer = ${union(timers)};`,
+  ];
+}
+
+function stateFields({ machine: { root, config } }: ProjectChart, isParallel: boolean): readonly string[] {
+  const pathsIn = (node: AnyStateNode) =>
+    union(
+      nodesOf(node)
+        .filter(isLeaf)
+        .map((leaf) => printValue(pathOf(leaf))),
+    );
+  const last = nodesOf(root)
+    .filter(({ states }) => !Object.values(states).every(isState))
+    .map((node) => `readonly ${printValue(pathOf(node))}?: ${pathsIn(node)}`);
+  const fields = isParallel
+    ? [
+        `value: ${valueTypeOf(root)}`,
+        'active: readonly string[]',
+        'last: { readonly [path: string]: readonly string[] }',
+      ]
+    : [`value: ${pathsIn(root)}`];
+  if (!isParallel && last.length > 0) fields.push(`last: { ${last.join('; ')} }`);
+  fields.push('context: $xstate.ContextFrom<$Machine>');
+  if (config.output !== undefined) fields.push('output?: $xstate.OutputFrom<$Machine>');
+  return fields;
+}
+
+/** The type of XState's state value, such as `{ readonly 'font': 'bold' | 'plain' }`. */
+function valueTypeOf({ type, states }: AnyStateNode): string {
+  const children = Object.values(states).filter(isState);
+  const field = (child: AnyStateNode) => `readonly ${printValue(child.key)}: ${valueTypeOf(child)}`;
+  if (children.length === 0) return 'object';
+  if (type === 'parallel') return `{ ${children.map(field).join('; ')} }`;
+  return union(children.map((child) => (isLeaf(child) ? printValue(child.key) : `{ ${field(child)} }`)));
+}
+
+/** A program looks up each path of `active`, or else the one `value`, which so needs its ancestors' tags. */
+function tagTable(root: AnyStateNode, name: string, isParallel: boolean): readonly string[] {
+  if (nodesOf(root).every(({ tags }) => tags.length === 0)) return [];
+  const rows = nodesOf(root)
+    .filter(isParallel ? isState : isLeaf)
+    .map((node) => {
+      const tags = (isParallel ? [node] : lineageOf(node).reverse()).flatMap((each) => each.tags);
+      return `  ${printValue(pathOf(node))}: ${printValue([...new Set(tags)], 1)},`;
+    });
+  return ['', '/** The tags of each state. */', `export const ${name}Tags = {`, ...rows, '};'];
+}

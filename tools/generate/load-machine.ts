@@ -57,10 +57,7 @@ function refuseFailure(source: ChartSource, syntax: ChartSyntax, error: unknown,
   const thrown = locationInStack(source, error);
   const fix =
     thrown === null ? 'Correct this state: XState refuses it.' : 'Correct this line: it throws the error.';
-  const hint = syntax.file.getFullText().includes('import.meta.env')
-    ? ' Node.js loads the file, and has no import.meta.env: pass such a value as `input`.'
-    : '';
-  refusals.add(thrown ?? locationOf(message, syntax), problem, fix + hint, grouping);
+  refusals.add(thrown ?? locationOf(message, syntax), problem, fix, grouping);
 }
 
 /**

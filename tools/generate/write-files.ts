@@ -1,6 +1,6 @@
 /** Updates generated/: writes changed files, and deletes files that are no longer generated. */
 
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { GeneratedFile } from './printer.ts';
 
@@ -47,7 +47,11 @@ export function writeFiles(folder: string, files: readonly GeneratedFile[], isOw
     mkdirSync(dirname(join(folder, file.path)), { recursive: true });
     writeFileSync(join(folder, file.path), file.text);
   }
-  for (const path of difference.stale) rmSync(join(folder, path));
+  for (const path of difference.stale) {
+    rmSync(join(folder, path));
+    for (let at = dirname(path); at !== '.' && readdirSync(join(folder, at)).length === 0; at = dirname(at))
+      rmdirSync(join(folder, at));
+  }
   return difference;
 }
 

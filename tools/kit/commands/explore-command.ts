@@ -19,7 +19,7 @@ import {
 export function exploreCommand(end: (exitCode: number) => void): Command {
   return new Command('explore')
     .description(
-      'Model-check every interleaving of messages, timers and crashes, without compiling the charts. ' +
+      'Model-check every interleaving of messages, timers and crashes, without updating generated/. ' +
         exitCodesHelp,
     )
     .option('--states <count>', 'maximum number of states to explore', positiveInteger, 10_000_000)

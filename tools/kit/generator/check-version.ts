@@ -6,12 +6,6 @@ import type { Refusals } from '../../generate/refusal.ts';
 import { callsIn, Node, type SourceFile } from '../../generate/spec-source.ts';
 import type { ProjectSource } from './project-source.ts';
 
-const isFunction = (node: Node) =>
-  Node.isArrowFunction(node) ||
-  Node.isFunctionExpression(node) ||
-  Node.isFunctionDeclaration(node) ||
-  Node.isMethodDeclaration(node);
-
 /** Exports of XState 4 that version 5 does not have. */
 const oldExports = [
   'Machine',
@@ -37,9 +31,7 @@ export function refuseOtherVersion(source: ProjectSource, file: SourceFile, refu
     .flatMap((each) => each.getNamedImports());
   if (imported.length === 0) return false;
   const exportIn = (names: readonly string[]) => imported.find((each) => names.includes(each.getName()));
-  const old =
-    exportIn(oldExports) ??
-    file.forEachDescendant((each) => (isOld(each) || isOldAssigner(each) ? each : undefined));
+  const old = exportIn(oldExports) ?? file.forEachDescendant((each) => (isOld(each) ? each : undefined));
   const found = old ?? exportIn(newExports);
   if (found === undefined) return false;
   const name = Node.isImportSpecifier(found) ? found.getName() : (found.getText().split(' =>')[0] ?? '');
@@ -56,7 +48,8 @@ export function refuseOtherVersion(source: ProjectSource, file: SourceFile, refu
 export function refuseFactory(source: ProjectSource, file: SourceFile, refusals: Refusals): boolean {
   const calls = callsIn(file).filter((call) => calleeOf(call) === 'createMachine');
   const [first] = calls;
-  const hasParameters = (call: Node) => (call.getFirstAncestor(isFunction)?.getParameters().length ?? 0) > 0;
+  const hasParameters = (call: Node) =>
+    (call.getFirstAncestor(Node.isParametered)?.getParameters().length ?? 0) > 0;
   if (first === undefined || !calls.every(hasParameters)) return false;
   const problem =
     'This machine is created by a function with parameters, for which its module has no values.';
@@ -92,29 +85,8 @@ function isOld(node: Node): boolean {
   return Node.isPropertyAccessExpression(parent) && oldMethods.includes(node.getText());
 }
 
-const argumentFields = ['context', 'event', 'self', 'system', 'spawn'];
-
-/** `(context, event) => context.count` in assign(): version 5 passes a single object. */
-function isOldAssigner(node: Node): boolean {
-  if (!isFunction(node)) return false;
-  const [first, second] = node.getParameters().map((each) => each.getNameNode());
-  const parent = node.getParent();
-  const call = Node.isPropertyAssignment(parent) ? parent.getParent().getParent() : parent;
-  if (!Node.isIdentifier(first) || call === undefined || calleeOf(call) !== 'assign') return false;
-  const isRead = node.forEachDescendant((each) =>
-    Node.isPropertyAccessExpression(each) &&
-    each.getExpression().getText() === first.getText() &&
-    !argumentFields.includes(each.getName())
-      ? true
-      : undefined,
-  );
-  const machine = call.getFirstAncestor((each) => calleeOf(each) === 'createMachine');
-  const hasTypes = Node.isCallExpression(machine) && machine.getTypeArguments().length > 1;
-  return isRead === true || (hasTypes && Node.isIdentifier(second));
-}
-
 /** False for application data, such as `assign({ services: [] })`. */
 function isInChart(property: Node): boolean {
-  const around = property.getFirstAncestor((each) => Node.isCallExpression(each) || isFunction(each));
+  const around = property.getFirstAncestor((each) => Node.isCallExpression(each) || Node.isParametered(each));
   return around !== undefined && ['createMachine', 'Machine'].includes(calleeOf(around));
 }

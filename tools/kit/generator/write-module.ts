@@ -59,15 +59,18 @@ export function writeModule(chart: ProjectChart, { loaded, previous, link }: Mod
 const union = (members: readonly string[]) => [...new Set(members)].join(' | ') || 'never';
 const isState = ({ type }: AnyStateNode) => type !== 'history';
 
-function eventTypes({ machine }: ProjectChart, type: string): readonly string[] {
+function eventTypes({ machine, syntax }: ProjectChart, type: string): readonly string[] {
   const handled = nodesOf(machine.root).flatMap(({ transitions }) => [...transitions.keys()]);
   const results = handled.flatMap((event) => {
     if (event.startsWith('xstate.done.')) return `{ type: ${printValue(event)}; output: any }`;
     return event.startsWith('xstate.error.') ? `{ type: ${printValue(event)}; error: unknown }` : [];
   });
+  // A chart that declares no events accepts those that it handles.
+  const names = handled.filter((event) => !event.startsWith('xstate.')).map((event) => printValue(event));
+  const isOpen = /\bevents\s*:|setup</.test(syntax.file.getText()) || /^$|\*/.test(names.join());
   const timers = [...timersOf(machine).values()].map(({ name }) => printValue(name));
   return [
-    `export type ${type}Event = $kit.Loose<$xstate.EventFromLogic<$Machine>>;`,
+    `export type ${type}Event = $kit.Loose<$xstate.EventFromLogic<$Machine>${isOpen ? '' : `, ${union(names)}`}>;`,
     `export type ${type}Emitted = $kit.Loose<$xstate.EmittedFrom<$Machine>>;`,
     `export type ${type}Input = $xstate.InputFrom<$Machine>;`,
     `export type ${type}Result = ${union(results)};`,

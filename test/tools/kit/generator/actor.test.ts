@@ -255,3 +255,16 @@ it('ignores a callback that has thrown', () => {
 it('refuses a copy of a chart, whose changes XState would ignore', () => {
   expect(() => createActor({ ...bell, delays: { after100: 1 } })).toThrow('not a machine or a copy');
 });
+
+it('ends the actor of a plain function with its promise, so that it can be freed', async () => {
+  const found: unknown[] = [];
+  const machine = createMachine({
+    entry: spawnChild('work', { systemId: 'worker' }),
+    on: { '*': { actions: ({ system }) => found.push(system.get('worker')) } },
+  });
+
+  createActor(chartOf(machine), { actors: { work: async () => {} } }).start();
+  await vi.runAllTimersAsync();
+
+  expect(found).toEqual([undefined]);
+});

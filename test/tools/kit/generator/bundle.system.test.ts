@@ -1,5 +1,6 @@
 /** Only a project that may have run without XState gets copies, and only faithful ones. */
 
+import { readdirSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { generatedHeader, generateProject } from '../../../../tools/kit/generator/generate-project.ts';
 import { SpecFixture } from '../../generate/spec-fixture.ts';
@@ -57,6 +58,13 @@ it('removes the copies once the project depends on XState', async () => {
     notes: [],
     stale: ['bundled/spec/gate.machine.ts', 'bundled/xstate.ts'],
   });
+  expect(readdirSync(`${fixture.root}/generated`)).not.toContain('bundled');
+});
+
+it('copies again once the import of the chart is gone', async () => {
+  await generate({ ...earlier, 'draw.ts': loadsChart });
+
+  expect((await generate({ 'draw.ts': '' })).isBundled).toBe(true);
 });
 
 it('names a package that the charts load, and that production may lack', async () => {

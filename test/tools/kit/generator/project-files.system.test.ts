@@ -63,7 +63,9 @@ it.each([
   async (_, options, extension) => {
     const compilerOptions = { ...options, strict: true, noEmit: true, skipLibCheck: true, types: [] };
     fixture.write({
-      'tsconfig.json': JSON.stringify({ compilerOptions, include: ['generated'] }),
+      'tsconfig.json': JSON.stringify({ compilerOptions, include: ['generated', 'labels.ts'] }),
+      'labels.ts': `import type { GateEvent } from './generated/gate${extension}';
+export const label = (event: GateEvent) => ({ A: 'a' })[event.type];`,
       'generated/actor.ts': generatedHeader,
       'src/limits.ts': 'export const isOpen = () => true;',
       'spec/gate.machine.ts': `import { createMachine, emit } from 'xstate';

@@ -18,12 +18,6 @@ it.each([
     4,
     'cond',
   ],
-  [
-    "import { assign, createMachine } from 'xstate';\nexport const gate = createMachine({\n  entry: assign({ n: (context, event) => context.n + 1 }),\n});",
-    3,
-    4,
-    '(context, event)',
-  ],
   ["import { createMachine, types } from 'xstate';\nexport const gate = createMachine({});", 1, 6, 'types'],
 ])('says that XState 5 is needed for a chart of another version', async (text, line, version, name) => {
   fixture.write({ 'spec/gate.machine.ts': text });
@@ -62,10 +56,11 @@ export function createGate(${parameter}) {
 it.each([
   ["entry: 'rnig'", "The action 'rnig' is not declared."],
   ["on: { A: { actions: { type: 'rnig' } } }", "The action 'rnig' is not declared."],
+  ["always: { guard: not('isOpne') }", "The guard 'isOpne' is not declared."],
   ['after: { soon: {} }', "The delay 'soon' is not declared."],
-])('refuses `%s`, which XState would accept silently', async (config, problem) => {
+])('refuses `%s` for its undeclared name', async (config, problem) => {
   fixture.write({
-    'spec/gate.machine.ts': `import { createMachine } from 'xstate';\nexport const gate = createMachine({ ${config} });`,
+    'spec/gate.machine.ts': `import { createMachine, not } from 'xstate';\nexport const gate = createMachine({ ${config} });`,
   });
 
   const { refusals } = await generateProject(fixture.root, { check: false });

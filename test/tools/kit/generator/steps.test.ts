@@ -93,3 +93,15 @@ it('refuses spawn(), whose child nobody would run', () => {
     'Use the action spawnChild',
   );
 });
+
+it('gives a chart the same `self` in each step of an actor', () => {
+  const seen = new Set<unknown>();
+  const actions = ({ self }: { self: unknown }) => void seen.add(self);
+  const own = chartOf(createMachine({ entry: actions, on: { Ping: { actions } } }));
+  const self = { send() {} };
+
+  const { state } = recordedStep((effects) => own.start(undefined, { ...effects, self }));
+  recordedStep((effects) => own.step(state, ping, { ...effects, self }));
+
+  expect(seen.size).toBe(1);
+});

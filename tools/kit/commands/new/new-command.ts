@@ -61,7 +61,7 @@ const nextSteps = {
 
   cd ${folder}
   npm run verify     checks every interleaving of messages, timeouts and crashes
-  npm start          runs the compiled charts in a program
+  npm start          runs the charts in a program
 
 README.md describes the files. To see a counterexample, replace
 \`token >= context.written\` in spec/server.machine.ts with \`true\`, and verify again.`,

@@ -24,7 +24,7 @@ export interface Bundle {
 interface BundleOptions {
   readonly project: ProjectSource;
   readonly charts: readonly ProjectChart[];
-  /** True if the present generated/ does not import XState. */
+  /** True if generated/ comes from such a kit, or has inherited that. */
   readonly ranWithoutXState: boolean;
 }
 
@@ -46,7 +46,8 @@ export async function bundleOf(
   const manifest = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8').trim()) : {};
   const dependencies = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
   if (dependencies.includes('xstate')) return { copies: [], notes: [] };
-  const install = `npm install xstate@${createRequire(path)('xstate/package.json').version} --save-prod`;
+  const { version } = createRequire(path)('xstate/package.json');
+  const install = `npm install xstate@${version} --save-prod --save-exact`;
   const needsXState = `generated/ imports xstate, which is not in the dependencies. Run: ${install}`;
   if (!ranWithoutXState) return { copies: [], notes: [needsXState] };
 

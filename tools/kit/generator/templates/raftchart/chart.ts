@@ -64,7 +64,8 @@ export interface Receiver {
 }
 
 /** As in XState, events without a declared type can have any fields. */
-export type Loose<Event> = EventObject extends Event ? AnyEventObject : Event;
+export type Loose<Event, Name = string> = EventObject extends Event ? Named<Name> : Event;
+type Named<Name> = Name extends string ? AnyEventObject & { type: Name } : never;
 
 export function chartOf<State extends AnyState, Event, Emitted, Input>(
   given: unknown,
@@ -160,6 +161,9 @@ export function watchTransitions(
   });
 }
 
+/** By `effects.self`. A chart may send its `self` in one step, and have it compared in a later one. */
+const selves = new WeakMap<object, object>();
+
 /** A scope that runs custom actions, and hands the built-in ones to `effects`. */
 function scopeOf<Emitted>(
   machine: AnyStateMachine,
@@ -167,12 +171,16 @@ function scopeOf<Emitted>(
   effects: Effects<Emitted>,
 ): AnyActorScope {
   const parent = xstate.createEmptyActor();
-  const self = xstate.createActor(
-    xstate.fromCallback(() => {}),
-    { parent },
-  );
-  const { id, sessionId, system } = self;
-  self.send = (event) => effects.self.send(event);
+  const { id, sessionId, system } = parent;
+  const owner = Object(effects.self);
+  const known = selves.get(owner) ?? {
+    id,
+    sessionId,
+    toJSON: () => ({ id }),
+    send: (event: object) => owner.send(event),
+  };
+  selves.set(owner, known);
+  const self = Object.assign(known, { system, _parent: parent }) as AnyActorScope['self'];
   system.get = (name) => effects.system.get(name as string) as never;
   const builtIn = builtInActions(timers, effects, (to, targetId) => {
     if (to === parent) return effects.system.get('parent');

@@ -1,6 +1,6 @@
 /** The `actors` option of `createActor`. */
 
-import type { AnyActorLogic, AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyActorLogic, AnyEventObject, AnyStateMachine, AnyStateNode } from 'xstate';
 import * as xstate from 'xstate';
 import type { Receiver } from './chart.ts';
 
@@ -35,29 +35,35 @@ export function withActors(machine: AnyStateMachine, given: Actors = {}): AnySta
   return xstate.createMachine(configOf(root) as never, implementations as never);
 }
 
-/** Only its result tells whether a plain function is a promise or a callback, so each runs as a callback. */
+/** The event by which a plain function's actor learns that its promise has settled. */
+const SETTLED = 'raftchart.settled';
+
+/** Only its result tells whether a plain function is a promise, so each runs as a callback that can end. */
 function logicOf(work: Actors[string]): AnyActorLogic {
   if (typeof work !== 'function') return work as AnyActorLogic;
-  return xstate.fromCallback(({ input, self, sendBack, receive }) => {
-    const controller = new AbortController();
-    let hasEnded = false;
-    const end = (kind: 'done' | 'error', result: object) => {
-      hasEnded = true;
-      sendBack({ type: `xstate.${kind}.actor.${self.id}`, ...result, actorId: self.id });
-    };
-    const result = work(input as never, {
-      send: (event) => hasEnded || sendBack(event as never),
-      receive: (listen) => receive((event) => hasEnded || listen(event as never)),
-      signal: controller.signal,
-    });
-    if (result && typeof result !== 'function')
-      Promise.resolve(result).then(
-        (output) => end('done', { output }),
-        (error) => end('error', { error }),
-      );
-    return () => {
-      if (!hasEnded) controller.abort();
-      if (typeof result === 'function') result();
-    };
-  });
+  const callback: AnyActorLogic = xstate.fromCallback<AnyEventObject>(
+    ({ input, self, sendBack, receive }) => {
+      const controller = new AbortController();
+      const isActive = () => self.getSnapshot().status === 'active';
+      const settle = (outcome: object) => isActive() && self.send({ type: SETTLED, outcome });
+      const send = (event: object) => isActive() && sendBack(event as never);
+      const result = work(input as never, { send, receive: receive as never, signal: controller.signal });
+      if (result && typeof result !== 'function')
+        Promise.resolve(result).then(
+          (output) => settle({ status: 'done', output }),
+          (error) => settle({ status: 'error', error }),
+        );
+      return () => {
+        controller.abort();
+        if (typeof result === 'function') result();
+      };
+    },
+  );
+  return {
+    ...callback,
+    transition: (snapshot, event, scope) =>
+      event.type === SETTLED
+        ? { ...snapshot, ...event.outcome }
+        : callback.transition(snapshot, event, scope),
+  };
 }

@@ -18,7 +18,7 @@ const command = /npm install xstate@5\S+ --save-prod/;
 const loadsChart = "export { gate } from './spec/gate.machine.ts';";
 
 /** The declarations are on line 2. */
-const gate = (declarations = '', condition = 'true') => `import { createMachine } from 'xstate';
+const gate = (declarations = '', condition = 'true') => `import { createMachine, fromPromise } from 'xstate';
 ${declarations}
 export const gate = createMachine({ on: { A: { guard: () => Boolean(${condition}) } } });`;
 
@@ -84,6 +84,8 @@ it.each([
   ['let limit = 1; export function setLimit(to: number) { limit = to; }', 'limit'],
   ['const limits = { most: 1 }; export const raise = () => limits.most++;', 'limits.most'],
   ['const seen = new Set(); export const see = () => seen.add(1);', '{ seen }'],
+  ['const all = { a: 1 }; export const set = (to: object) => Object.assign(all, to);', 'all.a'],
+  ['class Late {} export const pay = fromPromise(() => Promise.reject(new Late()));', '[pay, Late]'],
   ['export const seen: string[] = [];', 'seen.length'],
 ])('refuses to copy `%s`, which is fine with XState', async (declarations, condition) => {
   const files = { ...earlier, 'spec/gate.machine.ts': gate(declarations, condition) };
@@ -99,6 +101,7 @@ it.each([
 it.each([
   ['export const limits = { most: 1 };', 'limits.most'],
   ['class Own {} export type Alias = Own;', 'new Own()'],
+  ['let id = 0; export const pay = fromPromise(async () => id++);', 'pay'],
   ['export class Unused {}', 'true'],
   ['const seen = new Set(); export const mocked = () => gate.provide({});', 'seen.add(1)'],
 ])('copies `%s`', async (declarations, condition) => {

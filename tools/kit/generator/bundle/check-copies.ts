@@ -24,13 +24,15 @@ export function obstaclesIn(
   const machines: readonly Node[] = charts.flatMap(
     ({ syntax, exported }) => syntax.file.getExportedDeclarations().get(exported) ?? [],
   );
-  const ofCharts = reachedFrom(machines, []);
+  const exported = files.flatMap((file) => [...file.getExportedDeclarations().values()].flat());
+  // Actor logic may have a state of its own, as long as the chart's code does not use that.
+  const logic = exported.filter((node) => /^from[A-Z]/.test(initializerOf(node).getText()));
+  const ofCharts = reachedFrom(machines, logic);
   const changed = all.flatMap(changedBy);
   const hasState = (node: Node) => changed.includes(node) || looksMutable(node);
   // An action that one file exports for the charts of others is a part of them.
   const isPart = (node: Node) =>
     ofCharts.has(node) && /^(?:assign|emit|enqueueActions|raise|setup)\b/.test(initializerOf(node).getText());
-  const exported = files.flatMap((file) => [...file.getExportedDeclarations().values()].flat());
   const shared = [...reachedFrom(exported, [...machines, ...exported.filter(isPart)])]
     .filter((node) => ofCharts.has(node) && files.includes(node.getSourceFile()) && hasState(node))
     .map((node) => ({
@@ -94,6 +96,8 @@ function changedBy(node: Node): readonly Node[] {
   if (Node.isBinaryExpression(node) && /^[^=!<>]*=$/.test(node.getOperatorToken().getText()))
     target = node.getLeft();
   else if (Node.isCallExpression(node) && mutators.test(node.getExpression().getText())) target = node;
+  else if (Node.isCallExpression(node) && node.getText().startsWith('Object.assign('))
+    target = node.getArguments()[0];
   else if (['++', '--', 'delete'].includes(ts.tokenToString(node.getKind()) ?? '')) target = node.getParent();
   return target === undefined ? [] : declarationsOf(target.getFirstDescendant(Node.isIdentifier) ?? target);
 }

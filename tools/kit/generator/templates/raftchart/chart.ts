@@ -222,6 +222,7 @@ function builtInActions<Emitted>(
     'xstate.sendTo': ({ to, targetId, event, delay, id }) =>
       effects.send(receiverOf(to, targetId), event, delay, id),
     'xstate.spawnChild'({ id = '', actorRef, src, input }) {
+      if (actorRef === undefined) throw new Error(`Cannot start '${src}'. Declare it in setup({ actors }).`);
       const resolved = typeof id === 'function' ? actorRef.id : id;
       const isInline = typeof src !== 'string' || src.startsWith('xstate.invoke.');
       effects.invoke(resolved, isInline ? resolved : src, input);

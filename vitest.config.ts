@@ -176,6 +176,7 @@ const configuration: ViteUserConfigFnObject = ({ mode }) => ({
     testTimeout: 900_000,
     hookTimeout: 900_000,
     expect: { requireAssertions, poll: { timeout: 240_000 } },
+    tags: [{ name: 'safety', description: '`npm run verify -- --accept` refuses a failure of this test.' }],
     pool: 'forks',
     execArgv: v8Options,
     env: {

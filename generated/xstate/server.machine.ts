@@ -296,8 +296,7 @@ export const server = createMachine({
             actions: ['haltOnSecondLeader'],
           },
           {
-            description:
-              'The request would replace a committed entry, so a protocol invariant is violated. (§5.4)',
+            description: 'The request would replace a committed entry, which a server must never do. (§5.4)',
             guard: 'termIsCurrent && contradictsCommitted',
             target: '#server.halted',
             actions: ['haltOnContradiction'],

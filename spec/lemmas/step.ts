@@ -41,8 +41,6 @@ export interface ServerClaims {
   leaderMayRest(connected: readonly NodeId[]): boolean;
   followerMayRest(leaderId: NodeId, term: number, lastIndex: number): boolean;
   isDroppedAtRest(message: ServerMessage): boolean;
-  /** The earliest time at which the timer can expire; Infinity if it is not running. */
-  expiryOf(timer: string): number;
 }
 
 export interface Step {
@@ -54,14 +52,10 @@ export interface Step {
   readonly pendingSnapshot: PendingSnapshot | null;
   /** Null if the server starts. */
   readonly event: ServerEvent | { readonly type: 'Timeout' } | null;
-  /** If the event is an invented message: the real one whose round and time of sending it has. */
-  readonly original: ServerMessage | null;
   /** The messages that left the server, also those that had waited for a write. */
   readonly sent: readonly SentMessage[];
   readonly answers: readonly Answer[];
   /** The last index that the state machine was given, or that its snapshot contains. */
   readonly machineIndex: number;
-  /** The real time. */
-  readonly nowMs: number;
   readonly claims: ServerClaims;
 }

@@ -86,7 +86,7 @@ const committedNeverChanges: Check = ({ running, state }, before, _view, past) =
 const preVoteChangesNothing: Check = ({ role, state }, before, { step }) => {
   if (step.event !== 'PreVoteRequest') return null;
   // A pre-candidate may yield to the sender. A follower must not, or requests could put off its timeout.
-  const hasYielded = before.role === 'preCandidate' && role === 'follower.silent';
+  const hasYielded = before.role.startsWith('preCandidate') && role.startsWith('follower.silent');
   if (step.touchedTimers && !hasYielded) return 'A pre-vote touched its timers.';
   if (role !== before.role && !hasYielded) return `A pre-vote made it ${role}.`;
   const changed = (['currentTerm', 'votedFor', 'leaderId', 'commitIndex', 'lastApplied'] as const).find(

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, appendEntries } from './events.ts';
+import { safety } from './safety-tag.ts';
 import {
   candidate,
   entriesOf,
@@ -76,7 +77,7 @@ test('AppendEntries 3: a conflicting entry is removed, with all that follow it (
   expect(answer(server)).toMatchObject({ success: true, matchIndex: 2 });
 });
 
-test('AppendEntries 3: removed entries no longer count as durable (§5.3)', () => {
+test('AppendEntries 3: removed entries no longer count as durable (§5.3)', safety, () => {
   const server = following(1, 2, 2, 2);
 
   server.step(from(1, 1, 3));
@@ -103,7 +104,7 @@ test('AppendEntries 3: a heartbeat removes nothing (§5.3)', () => {
   expect(answer(server)).toMatchObject({ success: true, matchIndex: 1 });
 });
 
-test('AppendEntries 4: only entries that are not in the log are appended and written (§5.3)', () => {
+test('AppendEntries 4: only entries that are not in the log are appended and written (§5.3)', safety, () => {
   const server = following(1, 2);
 
   server.step(from(1, 1, 2, 4, 4));
@@ -233,7 +234,7 @@ test("a server accepts the entries of a newer term's leader at once, and writes 
   expect(server.terms()).toEqual([1, 4]);
 });
 
-test('a follower halts instead of replacing a committed entry (§5.4)', () => {
+test('a follower halts instead of replacing a committed entry (§5.4)', safety, () => {
   const server = following(1, 1).step(
     appendEntries({ term: 4, prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 2 }),
   );
@@ -244,7 +245,7 @@ test('a follower halts instead of replacing a committed entry (§5.4)', () => {
   expect(server.terms()).toEqual([1, 1]);
 });
 
-test('a follower halts when the leader has another entry before the committed ones (§5.4)', () => {
+test('a follower halts when the leader has another entry before the committed ones (§5.4)', safety, () => {
   const server = following(1, 1).step(
     appendEntries({ term: 4, prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 2 }),
   );

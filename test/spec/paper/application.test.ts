@@ -13,6 +13,7 @@ import {
   snapshotMark,
   snapshotSaved,
 } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf, entryOf, follower, type Given, leader, type ServerUnderTest } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -74,7 +75,7 @@ describe('a slow state machine', () => {
     expect(leading.last.to('n3')).toMatchObject([{ type: 'AppendEntriesRequest' }]);
   });
 
-  test('starts empty after a restart, and is given all entries again (Figure 2)', () => {
+  test('starts empty after a restart, and is given all entries again (Figure 2)', safety, () => {
     const { log } = given(2).server;
 
     const restarted = follower({ term: 1, log, ...lagging });
@@ -168,7 +169,7 @@ describe('EntriesApplied', () => {
 });
 
 describe('while entries are being applied', () => {
-  test('a read waits for the entries that it must see (thesis §6.4)', () => {
+  test('a read waits for the entries that it must see (thesis §6.4)', safety, () => {
     const leading = committed(1).step({ type: 'ClientRead', token: 9, count: 1 });
     const { readRound } = leading.server;
     leading.step(accepted({ term: 5, prevLogIndex: 2, matchIndex: 2, readRound }));
@@ -234,16 +235,22 @@ describe('while entries are being applied', () => {
     expect(server.server).toMatchObject({ lastApplied: 4, applyingIndex: 5 });
   });
 
-  test('a change of members is not finished, and a removed leader still leads (§6, thesis §4.2.2)', () => {
-    const leading = settled(undefined, lagging).step(entriesApplied(2)).step(reconfiguration(4, 'remove n1'));
-    everywhere(leading, 'n2', 'n3');
-    everywhere(leading, 'n2', 'n3');
-    const { commitIndex, role } = leading.server;
+  test(
+    'a change of members is not finished, and a removed leader still leads (§6, thesis §4.2.2)',
+    safety,
+    () => {
+      const leading = settled(undefined, lagging)
+        .step(entriesApplied(2))
+        .step(reconfiguration(4, 'remove n1'));
+      everywhere(leading, 'n2', 'n3');
+      everywhere(leading, 'n2', 'n3');
+      const { commitIndex, role } = leading.server;
 
-    leading.step(entriesApplied(4));
+      leading.step(entriesApplied(4));
 
-    expect([commitIndex, role.startsWith('leader')]).toEqual([4, true]);
-    expect(leading.last.answers).toEqual([{ outcome: 'done', token: 4, count: 1, index: 4 }]);
-    expect(leading.server.role).toBe('follower.silent');
-  });
+      expect([commitIndex, role.startsWith('leader')]).toEqual([4, true]);
+      expect(leading.last.answers).toEqual([{ outcome: 'done', token: 4, count: 1, index: 4 }]);
+      expect(leading.server.role).toBe('follower.silent');
+    },
+  );
 });

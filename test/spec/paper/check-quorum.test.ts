@@ -9,6 +9,7 @@ import {
   rejected,
   requestVote,
 } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { candidate, follower, leader, preCandidate } from './server-fixture.ts';
 
 const five = { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
@@ -108,34 +109,50 @@ test('a leader that steps down without a majority answers its proposals as unkno
   expect(leading.last.answers).toEqual([{ outcome: 'unknown', token: 7, count: 1 }]);
 });
 
-test('a follower that hears its leader neither votes nor adopts the candidate’s term (thesis §4.2.3)', () => {
-  const hearing = follower({ term: 3 }).step(appendEntries({ term: 3 }));
+test(
+  'a follower that hears its leader neither votes nor adopts the candidate’s term (thesis §4.2.3)',
+  safety,
+  () => {
+    const hearing = follower({ term: 3 }).step(appendEntries({ term: 3 }));
 
-  hearing.step(requestVote({ from: 'n3', term: 4 }));
+    hearing.step(requestVote({ from: 'n3', term: 4 }));
 
-  expect(hearing.server).toMatchObject({ role: 'follower.hearing', currentTerm: 3, votedFor: null });
-  expect(hearing.last.to('n3')).toMatchObject([{ type: 'RequestVoteResponse', term: 3, voteGranted: false }]);
-  expect(hearing.last.started).toEqual([]);
-});
+    expect(hearing.server).toMatchObject({ role: 'follower.hearing', currentTerm: 3, votedFor: null });
+    expect(hearing.last.to('n3')).toMatchObject([
+      { type: 'RequestVoteResponse', term: 3, voteGranted: false },
+    ]);
+    expect(hearing.last.started).toEqual([]);
+  },
+);
 
-test('a follower that has not heard its leader for the minimum election timeout votes (thesis §4.2.3)', () => {
-  const silent = follower({ term: 3 })
-    .step(appendEntries({ term: 3 }))
-    .timeout('minimumElectionTimeout');
+test(
+  'a follower that has not heard its leader for the minimum election timeout votes (thesis §4.2.3)',
+  safety,
+  () => {
+    const silent = follower({ term: 3 })
+      .step(appendEntries({ term: 3 }))
+      .timeout('minimumElectionTimeout');
 
-  silent.step(requestVote({ from: 'n3', term: 4 }));
+    silent.step(requestVote({ from: 'n3', term: 4 }));
 
-  expect(silent.server).toMatchObject({ currentTerm: 4, votedFor: 'n3' });
-});
+    expect(silent.server).toMatchObject({ currentTerm: 4, votedFor: 'n3' });
+  },
+);
 
-test('a leader ignores the newer term of a candidate whose election was not requested (thesis §4.2.3)', () => {
-  const leading = leader({ term: 3 });
+test(
+  'a leader ignores the newer term of a candidate whose election was not requested (thesis §4.2.3)',
+  safety,
+  () => {
+    const leading = leader({ term: 3 });
 
-  leading.step(requestVote({ from: 'n3', term: 4 }));
+    leading.step(requestVote({ from: 'n3', term: 4 }));
 
-  expect(leading.server).toMatchObject({ role, currentTerm: 3 });
-  expect(leading.last.to('n3')).toMatchObject([{ type: 'RequestVoteResponse', term: 3, voteGranted: false }]);
-});
+    expect(leading.server).toMatchObject({ role, currentTerm: 3 });
+    expect(leading.last.to('n3')).toMatchObject([
+      { type: 'RequestVoteResponse', term: 3, voteGranted: false },
+    ]);
+  },
+);
 
 test('a leader steps down for a newer term in a response (§5.1)', () => {
   const leading = leader({ term: 3 });
@@ -145,7 +162,7 @@ test('a leader steps down for a newer term in a response (§5.1)', () => {
   expect(leading.server).toMatchObject({ role: 'follower.silent', currentTerm: 4 });
 });
 
-test('only a candidate whose election was requested says so in its request (thesis §4.2.3)', () => {
+test('only a candidate whose election was requested says so in its request (thesis §4.2.3)', safety, () => {
   const asked = candidate({ term: 3 });
   const byItself = preCandidate({ term: 2 }).step(preVoteResponse({ term: 3 }));
 

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** How far the clocks of the voters may move the time of commands. */
 
 import { expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import { isMajority, majorityIndex } from '../../../spec/rules/quorum.ts';

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { applied } from './applied-entries.ts';
 import { accepted, appendEntries, installSnapshot, proposal, snapshotMark, snapshotSaved } from './events.ts';
 import { configurationEntry, members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf, entryOf, follower, leader, type ServerUnderTest } from './server-fixture.ts';
 
 const compact = { type: 'CompactionRequested' } as const;
@@ -62,7 +63,7 @@ describe('while a follower receives the leader’s snapshot', () => {
 });
 
 describe('the log after a snapshot', () => {
-  test('begins after the snapshot when that is durable (§7)', () => {
+  test('begins after the snapshot when that is durable (§7)', safety, () => {
     const server = applied(3)
       .step(compact)
       .step(snapshotSaved(snapshotMark(3, 1)));
@@ -72,7 +73,7 @@ describe('the log after a snapshot', () => {
     expect(server.server.snapshot).toEqual(snapshotMark(3, 1));
   });
 
-  test('stays complete until the snapshot is durable (§7)', () => {
+  test('stays complete until the snapshot is durable (§7)', safety, () => {
     const server = applied(3).step(compact);
 
     expect(server.last.orders).toEqual(['takeSnapshot']);
@@ -140,7 +141,7 @@ describe('the log after a snapshot', () => {
     expect(server.server.snapshot).toBeNull();
   });
 
-  test('keeps the configuration in force, even if its entry is removed (§6, §7)', () => {
+  test('keeps the configuration in force, even if its entry is removed (§6, §7)', safety, () => {
     const added = configurationEntry(1, 1, 'n1 n2 n3 n4');
     const server = follower({ term: 1 }).step(
       appendEntries({ entries: [added, entryOf(2, 1)], leaderCommit: 2 }),
@@ -155,7 +156,7 @@ describe('the log after a snapshot', () => {
     expect(server.server.configuration).toEqual(members('n1 n2 n3 n4'));
   });
 
-  test('remembers no earlier configuration if it begins with one (§6, §7)', () => {
+  test('remembers no earlier configuration if it begins with one (§6, §7)', safety, () => {
     const added = configurationEntry(1, 1, 'n1 n2 n3 n4');
     const server = follower({ term: 1 }).step(appendEntries({ entries: [added], leaderCommit: 1 }));
 

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test } from 'vitest';
 import { committedConfiguration, configurationAt } from '../../../spec/rules/configurations.ts';
 import type { LogEntry, LogIndex } from '../../../spec/vocabulary.ts';

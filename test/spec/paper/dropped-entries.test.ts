@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** The runtime has entries dropped from the log, in spite of `keptEntries`. */
 
 import { expect, test } from 'vitest';

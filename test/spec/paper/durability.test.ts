@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { claimedIndex } from '../../../spec/rules/durability.ts';
 import {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { appendEntries, entriesSaved, requestVoteResponse } from './events.ts';
+import { safety } from './safety-tag.ts';
 import {
   candidate,
   entriesOf,
@@ -43,7 +44,7 @@ test('a candidate starts its election timer (§5.2)', () => {
   expect(server.last.started).toEqual(['electionTimeout']);
 });
 
-test('a candidate asks every other voter, with the end of its log (§5.2, §5.4.1)', () => {
+test('a candidate asks every other voter, with the end of its log (§5.2, §5.4.1)', safety, () => {
   const standing = candidate({ term: 4, log: [1, 3] });
 
   const expected = {
@@ -186,7 +187,7 @@ test('a leader has a heartbeat timer and no election timer (§5.2)', () => {
 test.each([
   ['alone', ['n1'], []],
   ['of two', ['n1', 'n2'], [requestVoteResponse({ from: 'n2' })]],
-])('a candidate %s counts its own vote only when it is durable (§5.2)', (_of, voters, votes) => {
+])('a candidate %s counts its own vote only when it is durable (§5.2)', safety, (_of, voters, votes) => {
   const standing = candidate({ voters });
 
   for (const vote of votes) standing.step(vote);
@@ -245,7 +246,7 @@ test('a leader ignores a request to start an election (§5.2)', () => {
   expect(leading.last.orders).toEqual([]);
 });
 
-test('a leader halts when it hears another leader in its term (§5.2)', () => {
+test('a leader halts when it hears another leader in its term (§5.2)', safety, () => {
   const leading = leader({ term: 3 });
 
   leading.step(appendEntries({ term: 3 }));
@@ -254,7 +255,7 @@ test('a leader halts when it hears another leader in its term (§5.2)', () => {
   expect(leading.last.halted).toBe('TwoLeadersInOneTerm');
 });
 
-test('a follower halts when it hears two leaders in one term (§5.2)', () => {
+test('a follower halts when it hears two leaders in one term (§5.2)', safety, () => {
   const following = follower({ term: 3 }).step(appendEntries({ from: 'n2', term: 3 }));
 
   following.step(appendEntries({ from: 'n3', term: 3 }));

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** When a leader may run a command on its state machine, in order to replicate the result. */
 
 import { expect, test } from 'vitest';

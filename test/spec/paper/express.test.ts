@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { PeerMessage } from '../../../spec/messages.ts';
 import { travelsExpress } from '../../../spec/rules/express.ts';
 import { accepted, appendEntries, preVote, proposal, rejected, requestVoteResponse } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf, follower, leader } from './server-fixture.ts';
 import { hears, mark, pieces } from './snapshot-sender.ts';
 
@@ -30,7 +31,7 @@ describe('a leader with an express connection (§5.6)', () => {
     ]);
   });
 
-  test('confirms a read without the entries in flight (thesis §6.4)', () => {
+  test('confirms a read without the entries in flight (thesis §6.4)', safety, () => {
     const leading = idleLeader().step(proposal(1, 7)).step({ type: 'ClientRead', token: 9, count: 1 });
     const asked = leading.last.to('n2');
 
@@ -40,7 +41,7 @@ describe('a leader with an express connection (§5.6)', () => {
     expect(leading.last.answers).toMatchObject([{ outcome: 'readable', token: 9 }]);
   });
 
-  test('renews its lease by express (thesis §6.4.1)', () => {
+  test('renews its lease by express (thesis §6.4.1)', safety, () => {
     const leading = leader({ ...given, leaseLimits: { minimumElectionTimeoutMs: 100, clockDrift: 0 } });
 
     leading.step({ type: 'HeartbeatRequested', atMs: 5 });

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** A new cluster of the one server that is left. */
 
 import { describe, expect, test } from 'vitest';

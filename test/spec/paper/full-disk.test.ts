@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { appendEntries, proposal, requestVote, timeoutNow } from './events.ts';
+import { safety } from './safety-tag.ts';
 import {
   candidate,
   entriesOf,
@@ -70,7 +71,7 @@ describe('a follower whose disk is full', () => {
     expect(server.last.to('n2')).toMatchObject([{ term: 2, success: true, matchIndex: 2 }]);
   });
 
-  test('halts when a leader contradicts a committed entry (§5.4)', () => {
+  test('halts when a leader contradicts a committed entry (§5.4)', safety, () => {
     const server = full().step(appendEntries({ entries: entriesOf([1, 1]), leaderCommit: 2 }));
 
     server.step(appendEntries({ term: 2, prevLogIndex: 1, prevLogTerm: 1, entries: entriesOf([2], 1) }));

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** Learners that become voters when they have caught up. */
 
 import { describe, expect, test } from 'vitest';

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { appendEntries, installSnapshot, snapshotFailed, snapshotMark } from './events.ts';
 import { answerOf, empty, mark, received } from './received-snapshot.ts';
+import { safety } from './safety-tag.ts';
 import { candidate, follower, leader, preCandidate, type ServerUnderTest } from './server-fixture.ts';
 
 describe('the pieces of a snapshot', () => {
@@ -20,13 +21,17 @@ describe('the pieces of a snapshot', () => {
     ]);
   });
 
-  test('the last piece completes it, and is answered when the snapshot is durable (§7, Figure 13)', () => {
-    const server = received(empty());
+  test(
+    'the last piece completes it, and is answered when the snapshot is durable (§7, Figure 13)',
+    safety,
+    () => {
+      const server = received(empty());
 
-    expect(server.last.orders).toEqual(['savePiece', 'saveSnapshot']);
-    expect(server.server.snapshot).toBeNull();
-    expect(server.server.lastApplied).toBe(0);
-  });
+      expect(server.last.orders).toEqual(['savePiece', 'saveSnapshot']);
+      expect(server.server.snapshot).toBeNull();
+      expect(server.server.lastApplied).toBe(0);
+    },
+  );
 
   test('a single piece can begin and complete a snapshot (Figure 13)', () => {
     const small = snapshotMark(4, 1, 0);
@@ -39,6 +44,7 @@ describe('the pieces of a snapshot', () => {
     ['came already', 0, 10],
   ])(
     'a piece that %s is not stored, and the response names the expected one (Figure 13)',
+    safety,
     (_what, offset, expected) => {
       const server = empty().step(installSnapshot(mark, 0)).step(installSnapshot(mark, offset));
 
@@ -66,7 +72,7 @@ describe('the pieces of a snapshot', () => {
     ['index', snapshotMark(5, 1)],
     ['term', { ...mark, lastIncludedTerm: snapshotMark(4, 2).lastIncludedTerm }],
     ['length', snapshotMark(4, 1, 26)],
-  ])('a later piece of a snapshot with another %s is never mixed in (Figure 13)', (_what, other) => {
+  ])('a later piece of a snapshot with another %s is never mixed in (Figure 13)', safety, (_what, other) => {
     const server = empty()
       .step(installSnapshot(mark, 0))
       .step(installSnapshot(other, 10, { term: 2 }));
@@ -75,7 +81,32 @@ describe('the pieces of a snapshot', () => {
     expect(answerOf(server)).toMatchObject([{ offset: 0 }]);
   });
 
-  test('a complete snapshot is not started again while it is being written (Figure 13)', () => {
+  test(
+    'the pieces of two leaders are never mixed, because their bytes may differ (Figure 13)',
+    safety,
+    () => {
+      const next = { term: 2, from: 'n3', leaderId: 'n3' };
+      const server = empty()
+        .step(installSnapshot(mark, 0))
+        .step(installSnapshot(mark, 10, next));
+
+      expect(server.last.pieces).toEqual([]);
+      expect(answerOf(server, 'n3')).toMatchObject([{ offset: 0 }]);
+      expect(server.step(installSnapshot(mark, 0, next)).last.pieces).toMatchObject([{ offset: 0 }]);
+    },
+  );
+
+  test('a transfer resumes with the same leader, also in a later term and session (Figure 13)', () => {
+    const later = { term: 2, session: 9 };
+    const server = empty()
+      .step(installSnapshot(mark, 0))
+      .step(installSnapshot(mark, 0, later));
+
+    expect(answerOf(server)).toMatchObject([{ offset: 10 }]);
+    expect(server.step(installSnapshot(mark, 10, later)).last.pieces).toMatchObject([{ offset: 10 }]);
+  });
+
+  test('a complete snapshot is not started again while it is being written (Figure 13)', safety, () => {
     const server = received(empty()).step(installSnapshot(mark, 0));
 
     expect(server.last.orders).toEqual(['send']);

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test } from 'vitest';
 import { appendEntries, entriesSaved, installSnapshot, snapshotMark, snapshotSaved } from './events.ts';
 import { configurationEntry, members } from './members.ts';

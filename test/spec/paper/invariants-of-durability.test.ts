@@ -9,13 +9,14 @@ import {
   requestVoteResponse,
 } from './events.ts';
 import { PlantedCluster } from './planted-cluster.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf } from './server-fixture.ts';
 
 const leader = { role: 'leader.supported.heartbeat' } as const;
 const from1 = { from: 'n1' } as const;
 
 describe('committed entries', () => {
-  test('I8 finds a committed entry that is durable on a minority only (§5.3)', () => {
+  test('I8 finds a committed entry that is durable on a minority only (§5.3)', safety, () => {
     const cluster = new PlantedCluster({ n1: { term: 1, log: entriesOf([1]) } });
 
     cluster.plant('n1', { commit: 1 });
@@ -33,7 +34,7 @@ describe('committed entries', () => {
     expect(cluster.violated('n2')).toBe('I8');
   });
 
-  test('I9 finds another entry committed at the same index (§5.4)', () => {
+  test('I9 finds another entry committed at the same index (§5.4)', safety, () => {
     const holding = { term: 1, log: entriesOf([1]) };
     const cluster = new PlantedCluster({ n2: holding });
     cluster.plant('n1', { ...holding, commit: 1 }).look('n1');
@@ -43,7 +44,7 @@ describe('committed entries', () => {
     expect(cluster.violated('n3')).toBe('I9');
   });
 
-  test('I9 finds a server that replaces a committed entry (§5.4)', () => {
+  test('I9 finds a server that replaces a committed entry (§5.4)', safety, () => {
     const holding = { term: 1, log: entriesOf([1]) };
     const cluster = new PlantedCluster({ n1: holding, n2: holding });
     cluster.plant('n3', { ...holding, commit: 1 }).look('n3');
@@ -77,13 +78,17 @@ describe('committed entries', () => {
     expect(cluster.violated('n1')).toBe('I12');
   });
 
-  test('I12 finds a follower that has confirmed a round of reads before it began (thesis §6.4)', () => {
-    const cluster = new PlantedCluster();
+  test(
+    'I12 finds a follower that has confirmed a round of reads before it began (thesis §6.4)',
+    safety,
+    () => {
+      const cluster = new PlantedCluster();
 
-    cluster.plant('n1', { ...leader, term: 1, vote: 'n1', match: { n2: 0 }, confirmed: { n2: 1 } });
+      cluster.plant('n1', { ...leader, term: 1, vote: 'n1', match: { n2: 0 }, confirmed: { n2: 1 } });
 
-    expect(cluster.violated('n1')).toBe('I12');
-  });
+      expect(cluster.violated('n1')).toBe('I12');
+    },
+  );
 
   test('I13 finds a matchIndex beyond the entries on the follower’s disk (§5.3)', () => {
     const cluster = new PlantedCluster({ n2: { term: 1, log: entriesOf([1]), disk: { log: [] } } });
@@ -124,7 +129,7 @@ describe('sent messages', () => {
     ['a question for pre-votes', preVote({ ...from1, term: 3 })],
   ];
 
-  test.each(premature)('I14 finds %s of a term that is not durable (§5.1)', (_what, message) => {
+  test.each(premature)('I14 finds %s of a term that is not durable (§5.1)', safety, (_what, message) => {
     const cluster = new PlantedCluster();
     const planted = { term: 2, vote: 'n1', log: entriesOf([1]), disk: { term: 1, vote: null } };
 
@@ -133,7 +138,7 @@ describe('sent messages', () => {
     expect(cluster.violated('n1', { sent: [['n2', message]] })).toBe('I14');
   });
 
-  test('I14 finds a vote that is not durable (§5.2)', () => {
+  test('I14 finds a vote that is not durable (§5.2)', safety, () => {
     const cluster = new PlantedCluster({ n1: { term: 1, vote: 'n2', disk: { vote: null } } });
 
     const violated = cluster.violated('n1', { sent: [['n2', requestVoteResponse(from1)]] });
@@ -141,7 +146,7 @@ describe('sent messages', () => {
     expect(violated).toBe('I14');
   });
 
-  test('I14 finds an acknowledgement of an entry that is not durable (§5.3)', () => {
+  test('I14 finds an acknowledgement of an entry that is not durable (§5.3)', safety, () => {
     const cluster = new PlantedCluster({ n1: { term: 1, log: entriesOf([1]), disk: { log: [] } } });
 
     const violated = cluster.violated('n1', { sent: [['n2', accepted({ ...from1, matchIndex: 1 })]] });
@@ -149,7 +154,7 @@ describe('sent messages', () => {
     expect(violated).toBe('I14');
   });
 
-  test('I14 accepts a pre-vote, which needs nothing durable (thesis §9.6)', () => {
+  test('I14 accepts a pre-vote, which needs nothing durable (thesis §9.6)', safety, () => {
     const cluster = new PlantedCluster();
 
     const violated = cluster.violated('n1', { sent: [['n2', preVoteResponse({ ...from1, term: 5 })]] });

@@ -2,13 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { appendEntries } from './events.ts';
 import { members } from './members.ts';
 import { PlantedCluster } from './planted-cluster.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf } from './server-fixture.ts';
 
 const leading = { role: 'leader.supported.heartbeat', term: 1, vote: 'n1' } as const;
 const standing = { role: 'candidate.volunteer', term: 2, vote: 'n1' } as const;
 
 describe('a candidate', () => {
-  test('I24 finds a learner that is a candidate (thesis §4.2.1)', () => {
+  test('I24 finds a learner that is a candidate (thesis §4.2.1)', safety, () => {
     const configuration = members('n2 n3 + n1');
     const cluster = new PlantedCluster({ n1: { configuration }, n2: { configuration } });
 
@@ -17,7 +18,7 @@ describe('a candidate', () => {
     expect(cluster.violated('n1')).toBe('I24');
   });
 
-  test('I24 accepts a removed server whose removal may not be committed (thesis §4.2.2)', () => {
+  test('I24 accepts a removed server whose removal may not be committed (thesis §4.2.2)', safety, () => {
     const later = { configuration: members('n2 n3'), configurationIndex: 1 };
     const earlier = { earlierConfigurations: [0], earlierMembers: members('n1 n2 n3') };
     const log = entriesOf([1]);
@@ -80,14 +81,18 @@ describe('a leader', () => {
     expect(cluster.plant('n1', { match: { n2: 2 } }).violated('n1')).toBeNull();
   });
 
-  test('I29 finds a leader that is replaced although its vote is needed (§5.2, thesis §6.4.1)', () => {
-    const log = entriesOf([1]);
-    const given = { term: 1, log, commit: 1, applied: 1, durable: 1, configuration: members('n1 + n2 n3') };
-    const cluster = new PlantedCluster({ n1: { ...given, ...leading }, n2: given, n3: given });
+  test(
+    'I29 finds a leader that is replaced although its vote is needed (§5.2, thesis §6.4.1)',
+    safety,
+    () => {
+      const log = entriesOf([1]);
+      const given = { term: 1, log, commit: 1, applied: 1, durable: 1, configuration: members('n1 + n2 n3') };
+      const cluster = new PlantedCluster({ n1: { ...given, ...leading }, n2: given, n3: given });
 
-    cluster.plant('n2', { role: 'leader.supported.heartbeat', term: 2, vote: 'n2' });
+      cluster.plant('n2', { role: 'leader.supported.heartbeat', term: 2, vote: 'n2' });
 
-    expect(cluster.violated('n1')).toBe('I29');
-    expect(cluster.plant('n1', { role: 'follower.silent' }).violated('n1')).toBeNull();
-  });
+      expect(cluster.violated('n1')).toBe('I29');
+      expect(cluster.plant('n1', { role: 'follower.silent' }).violated('n1')).toBeNull();
+    },
+  );
 });

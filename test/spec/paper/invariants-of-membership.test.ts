@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test } from 'vitest';
 import { quorumsMeet } from '../../../spec/lemmas/quorums.ts';
 import { configurationEntry, members } from './members.ts';

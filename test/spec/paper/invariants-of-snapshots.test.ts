@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { snapshotAnswer, snapshotMark } from './events.ts';
 import { PlantedCluster } from './planted-cluster.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf } from './server-fixture.ts';
 
 const holding = { term: 1, log: entriesOf([1, 1, 1]), durable: 3 };
@@ -63,7 +64,7 @@ describe('snapshots', () => {
     expect(cluster.violated('n2', { applied: entriesOf([1]) })).toBe('I12');
   });
 
-  test('I14 finds an acknowledgement of a snapshot that is not durable (§7, Figure 13)', () => {
+  test('I14 finds an acknowledgement of a snapshot that is not durable (§7, Figure 13)', safety, () => {
     const message = snapshotAnswer({ from: 'n3', term: 1, lastIncludedIndex: 2, installed: true });
     const cluster = committed().plant('n3', { term: 1 });
 

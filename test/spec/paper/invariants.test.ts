@@ -2,13 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { invariants } from '../../../spec/properties/invariants.ts';
 import { requestVoteResponse } from './events.ts';
 import { PlantedCluster } from './planted-cluster.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf, entryOf } from './server-fixture.ts';
 
 const leader = { role: 'leader.supported.heartbeat' } as const;
 const other = { ...entryOf(1, 1), command: Uint8Array.of(99) };
 
 describe('the safety properties of Figure 3', () => {
-  test('I1 finds a second leader in one term (§5.2)', () => {
+  test('I1 finds a second leader in one term (§5.2)', safety, () => {
     const cluster = new PlantedCluster({ n1: { ...leader, term: 1, vote: 'n1' } });
 
     cluster.plant('n2', { ...leader, term: 1, vote: 'n2' });
@@ -16,7 +17,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n2')).toBe('I1');
   });
 
-  test('I1 accepts a second leader in another term (§5.2)', () => {
+  test('I1 accepts a second leader in another term (§5.2)', safety, () => {
     const cluster = new PlantedCluster({ n1: { ...leader, term: 1, vote: 'n1' } });
 
     cluster.plant('n2', { ...leader, term: 2, vote: 'n2' });
@@ -24,7 +25,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n2')).toBeNull();
   });
 
-  test('I20 finds a leader that was elected by a minority (§5.2)', () => {
+  test('I20 finds a leader that was elected by a minority (§5.2)', safety, () => {
     const cluster = new PlantedCluster();
 
     cluster.plant('n1', { ...leader, term: 1, vote: 'n1', votesOf: ['n1'] });
@@ -32,7 +33,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n1')).toBe('I20');
   });
 
-  test('I20 finds a leader whose own vote is not durable (§5.2)', () => {
+  test('I20 finds a leader whose own vote is not durable (§5.2)', safety, () => {
     const cluster = new PlantedCluster();
 
     cluster.plant('n1', { ...leader, term: 1, vote: 'n1', votesOf: ['n1', 'n2'], disk: { vote: null } });
@@ -40,7 +41,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n1')).toBe('I20');
   });
 
-  test('I20 counts only votes for this leader in this term (§5.2)', () => {
+  test('I20 counts only votes for this leader in this term (§5.2)', safety, () => {
     const cluster = new PlantedCluster({ n2: { ...leader, term: 1, vote: 'n2' } });
 
     cluster.plant('n1', { ...leader, term: 2, vote: 'n1', votesOf: ['n2'] });
@@ -49,7 +50,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.plant('n1', { term: 3, votesOf: ['n1'] }).violated('n1')).toBe('I20');
   });
 
-  test('I2 finds two commands at one index and term (§5.3)', () => {
+  test('I2 finds two commands at one index and term (§5.3)', safety, () => {
     const cluster = new PlantedCluster({ n1: { term: 1, log: entriesOf([1]) } });
 
     cluster.plant('n2', { term: 1, log: [other] });
@@ -57,7 +58,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n2')).toBe('I2');
   });
 
-  test('I2 finds logs that match at an index, but not before it (§5.3)', () => {
+  test('I2 finds logs that match at an index, but not before it (§5.3)', safety, () => {
     const cluster = new PlantedCluster({ n1: { term: 3, log: entriesOf([1, 3]) } });
 
     cluster.plant('n2', { term: 3, log: entriesOf([2, 3]) });
@@ -65,7 +66,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n2')).toBe('I2');
   });
 
-  test('I2 finds an entry at the wrong index (§5.3)', () => {
+  test('I2 finds an entry at the wrong index (§5.3)', safety, () => {
     const cluster = new PlantedCluster();
 
     cluster.plant('n2', { term: 1, log: [entryOf(2, 1)] });
@@ -73,7 +74,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n2')).toBe('I2');
   });
 
-  test('I3 finds a new leader without a committed entry (§5.4)', () => {
+  test('I3 finds a new leader without a committed entry (§5.4)', safety, () => {
     const holding = { term: 1, log: entriesOf([1]) };
     const cluster = new PlantedCluster({ n2: holding, n1: { ...holding, ...leader, vote: 'n1', commit: 1 } });
     cluster.look('n1');
@@ -83,7 +84,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n3')).toBe('I3');
   });
 
-  test('I3 finds an old leader that commits an entry which a newer leader lacks (§5.4)', () => {
+  test('I3 finds an old leader that commits an entry which a newer leader lacks (§5.4)', safety, () => {
     const holding = { term: 1, log: entriesOf([1]) };
     const n1 = { ...holding, ...leader, vote: 'n1' };
     const cluster = new PlantedCluster({ n1, n2: holding, n3: { ...leader, term: 2, vote: 'n3' } });
@@ -93,27 +94,35 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n1')).toBe('I3');
   });
 
-  test('I3 accepts a late leader of a term before the one in which an entry was committed (§5.4)', () => {
-    const holding = { term: 3, log: entriesOf([3]) };
-    const n1 = { ...holding, ...leader, vote: 'n1', commit: 1 };
-    const cluster = new PlantedCluster({ n2: holding, n3: { term: 2 } });
-    cluster.plant('n1', n1).look('n1');
+  test(
+    'I3 accepts a late leader of a term before the one in which an entry was committed (§5.4)',
+    safety,
+    () => {
+      const holding = { term: 3, log: entriesOf([3]) };
+      const n1 = { ...holding, ...leader, vote: 'n1', commit: 1 };
+      const cluster = new PlantedCluster({ n2: holding, n3: { term: 2 } });
+      cluster.plant('n1', n1).look('n1');
 
-    cluster.plant('n3', { ...leader, term: 2, vote: 'n3' });
+      cluster.plant('n3', { ...leader, term: 2, vote: 'n3' });
 
-    expect(cluster.violated('n3')).toBeNull();
-  });
+      expect(cluster.violated('n3')).toBeNull();
+    },
+  );
 
-  test('I21 finds the commit of Figure 8, where a majority would still elect another log (§5.4.2)', () => {
-    const copied = { term: 4, log: entriesOf([1, 2]) };
-    const cluster = new PlantedCluster({ n2: copied, n3: { term: 3, log: entriesOf([1, 3]) } });
+  test(
+    'I21 finds the commit of Figure 8, where a majority would still elect another log (§5.4.2)',
+    safety,
+    () => {
+      const copied = { term: 4, log: entriesOf([1, 2]) };
+      const cluster = new PlantedCluster({ n2: copied, n3: { term: 3, log: entriesOf([1, 3]) } });
 
-    cluster.plant('n1', { ...copied, ...leader, vote: 'n1', log: entriesOf([1, 2, 4]), commit: 2 });
+      cluster.plant('n1', { ...copied, ...leader, vote: 'n1', log: entriesOf([1, 2, 4]), commit: 2 });
 
-    expect(cluster.violated('n1')).toBe('I21');
-  });
+      expect(cluster.violated('n1')).toBe('I21');
+    },
+  );
 
-  test('I21 accepts it together with an entry of the leader’s own term (§5.4.2)', () => {
+  test('I21 accepts it together with an entry of the leader’s own term (§5.4.2)', safety, () => {
     const copied = { term: 4, log: entriesOf([1, 2, 4]) };
     const cluster = new PlantedCluster({ n2: copied, n3: { term: 3, log: entriesOf([1, 3]) } });
 
@@ -122,7 +131,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n1')).toBeNull();
   });
 
-  test('I4 finds two commands applied at one index (§5.4.3)', () => {
+  test('I4 finds two commands applied at one index (§5.4.3)', safety, () => {
     const cluster = new PlantedCluster();
     cluster.look('n1', { applied: [entryOf(1, 1)] });
 
@@ -131,7 +140,7 @@ describe('the safety properties of Figure 3', () => {
     expect(violated).toBe('I4');
   });
 
-  test('I4 finds a skipped index (§5.3)', () => {
+  test('I4 finds a skipped index (§5.3)', safety, () => {
     const cluster = new PlantedCluster();
 
     const violated = cluster.violated('n1', { applied: [entryOf(2, 1)] });
@@ -139,7 +148,7 @@ describe('the safety properties of Figure 3', () => {
     expect(violated).toBe('I4');
   });
 
-  test('I5 finds a leader that changes its log (§5.3)', () => {
+  test('I5 finds a leader that changes its log (§5.3)', safety, () => {
     const cluster = new PlantedCluster({ n1: { ...leader, term: 2, vote: 'n1', log: entriesOf([1, 2]) } });
 
     cluster.plant('n1', { log: entriesOf([1]) });
@@ -147,7 +156,7 @@ describe('the safety properties of Figure 3', () => {
     expect(cluster.violated('n1')).toBe('I5');
   });
 
-  test('I5 accepts a follower that changes its log (§5.3)', () => {
+  test('I5 accepts a follower that changes its log (§5.3)', safety, () => {
     const cluster = new PlantedCluster({ n1: { term: 2, log: entriesOf([1, 1]) } });
 
     cluster.plant('n1', { log: entriesOf([1, 2]) });
@@ -190,7 +199,7 @@ describe('values that never decrease', () => {
     expect(cluster.violated('n1', { event: null })).toBe('I6');
   });
 
-  test('I6 accepts that a crash undoes a term that was not durable (§5.1)', () => {
+  test('I6 accepts that a crash undoes a term that was not durable (§5.1)', safety, () => {
     const cluster = new PlantedCluster({ n1: { term: 2, disk: { term: 1 } } });
     cluster.plant('n1', { running: false }).look('n1', { event: null });
 
@@ -223,7 +232,7 @@ describe('values that never decrease', () => {
     expect(cluster.violated('n1')).toBe('I7');
   });
 
-  test('I7 accepts that a restart begins at 0 (Figure 2)', () => {
+  test('I7 accepts that a restart begins at 0 (Figure 2)', safety, () => {
     const holding = { term: 1, log: entriesOf([1]) };
     const cluster = new PlantedCluster({ n2: holding });
     cluster.plant('n1', { ...holding, commit: 1 }).look('n1');

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** How long a leader can be sure that it leads, and which requests for an election respect that. */
 
 import { describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** The responses and the state of a follower that has promised to elect no other leader. */
 
 import { describe, expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { electionStretch, timerStretch } from '../../../spec/timers.ts';
 import { candidate, follower } from './server-fixture.ts';

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** A request for a lock, which has a time limit like the lease of a leader (§6.4.1 of the thesis). */
 
 import { describe, expect, test } from 'vitest';

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { entriesBetween, firstIndexOfTerm, lastLogTerm, termAt } from '../../../spec/rules/log.ts';
 import type { LogIndex, Term } from '../../../spec/vocabulary.ts';
+import { safety } from './safety-tag.ts';
 import { follower } from './server-fixture.ts';
 
 const { server } = follower({ term: 5, log: [1, 1, 3, 3, 3, 5] });
@@ -26,7 +27,7 @@ test.each([2 ** 31, 2 ** 52])(
   },
 );
 
-test('an empty log has last index 0 and last term 0 (§5.4.1)', () => {
+test('an empty log has last index 0 and last term 0 (§5.4.1)', safety, () => {
   const empty = follower().server;
 
   expect(firstIndexOfTerm(empty, 1 as Term)).toBe(1);

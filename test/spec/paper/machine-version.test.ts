@@ -3,6 +3,7 @@ import type { ReconfigurationRequested } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { reconfiguration } from './events.ts';
 import { members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import type { ServerUnderTest } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -12,10 +13,11 @@ const raise = (...names: string[]): ReconfigurationRequested => {
   return { type: 'ReconfigurationRequested', token: 7, changes: [], version, supporters };
 };
 const answers = ({ last }: ServerUnderTest) => last.answers;
-const refusal = (reason: string) => [{ outcome: 'refused', token: 7, count: 1, reason, leaderId: 'n1' }];
+/** Safety does not depend on the reason, which refused-requests.test.ts has. */
+const refusal = [{ outcome: 'refused', token: 7, count: 1 }];
 
 describe('a new version of the state machine', () => {
-  test('is appended with the present members, and answered when it is applied (§6)', () => {
+  test('is appended with the present members, and answered when it is applied (§6)', safety, () => {
     const leading = settled().step(raise('n1', 'n2', 'n3'));
     const [entry] = leading.last.savedEntries;
 
@@ -27,19 +29,19 @@ describe('a new version of the state machine', () => {
     expect(answers(leading)).toEqual([{ outcome: 'done', token: 7, count: 1, index: 3 }]);
   });
 
-  test('is refused if a member does not support it, even a learner (§6)', () => {
+  test('is refused if a member does not support it, even a learner (§6)', safety, () => {
     const leading = settled(members('n1 n2 n3 + n4'));
 
-    expect(answers(leading.step(raise('n1', 'n2', 'n4')))).toEqual(refusal('impossibleChange'));
-    expect(answers(leading.step(raise('n1', 'n2', 'n3')))).toEqual(refusal('impossibleChange'));
+    expect(answers(leading.step(raise('n1', 'n2', 'n4')))).toEqual(refusal);
+    expect(answers(leading.step(raise('n1', 'n2', 'n3')))).toEqual(refusal);
     expect(answers(leading.step(raise('n1', 'n2', 'n3', 'n4')))).toEqual([]);
   });
 
-  test('waits for a change of members, and no server joins before it is committed (§6)', () => {
+  test('waits for a change of members, and no server joins before it is committed (§6)', safety, () => {
     const joining = settled().step(reconfiguration(1, 'addLearner n4'));
     const raising = settled().step(raise('n1', 'n2', 'n3'));
 
-    expect(answers(joining.step(raise('n1', 'n2', 'n3', 'n4')))).toEqual(refusal('changeUnderWay'));
-    expect(answers(raising.step(reconfiguration(7, 'addLearner n4')))).toEqual(refusal('changeUnderWay'));
+    expect(answers(joining.step(raise('n1', 'n2', 'n3', 'n4')))).toEqual(refusal);
+    expect(answers(raising.step(reconfiguration(7, 'addLearner n4')))).toEqual(refusal);
   });
 });

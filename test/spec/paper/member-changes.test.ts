@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test } from 'vitest';
 import type { MemberChange } from '../../../spec/events.ts';
 import {

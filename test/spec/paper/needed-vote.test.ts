@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** A leader without whose vote no other server can be elected. */
 
 import { describe, expect, test } from 'vitest';

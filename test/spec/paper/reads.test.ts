@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import type { ClientRead } from '../../../spec/events.ts';
 import { accepted, appendEntries, proposal, rejected, requestVote, requestVoteResponse } from './events.ts';
@@ -202,8 +204,8 @@ test('a leader that loses leadership refuses its pending reads (thesis §6.4)', 
   leading.step(appendEntries({ term: 3 }));
 
   expect(leading.last.answers).toEqual([
-    { outcome: 'refused', reason: 'notLeader', token: 7, count: 1, leaderId: null },
-    { outcome: 'refused', reason: 'notLeader', token: 8, count: 2, leaderId: null },
+    { outcome: 'refused', token: 7, count: 1, leaderId: null },
+    { outcome: 'refused', token: 8, count: 2, leaderId: null },
   ]);
   expect(leading.server).toMatchObject({ pendingReads: [], readRound: 0 });
 });
@@ -237,9 +239,7 @@ test.each(others)(
 
     server.step(read(7, 3));
 
-    expect(server.last.answers).toEqual([
-      { outcome: 'refused', reason: 'notLeader', token: 7, count: 3, leaderId },
-    ]);
+    expect(server.last.answers).toEqual([{ outcome: 'refused', token: 7, count: 3, leaderId }]);
   },
 );
 

@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { accepted, appendEntries, proposal, reconfiguration, requestVoteResponse } from './events.ts';
@@ -7,7 +9,8 @@ import { everywhere, settled } from './settled-leader.ts';
 
 const three = 'n1 n2 n3';
 const answers = ({ last }: ServerUnderTest) => last.answers;
-const refusal = (reason: string) => [{ outcome: 'refused', token: 7, count: 1, reason, leaderId: 'n1' }];
+/** Safety does not depend on the reason, which refused-requests.test.ts has. */
+const refusal = [{ outcome: 'refused', token: 7, count: 1 }];
 const lastConfiguration = ({ server }: ServerUnderTest) => server.log.at(-1)?.configuration;
 
 describe('a change of voters', () => {
@@ -124,9 +127,7 @@ describe('a change is refused', () => {
   test('by a server that is not the leader, which names the leader (§8)', () => {
     const server = follower({ term: 1 }).step(appendEntries({})).step(request);
 
-    expect(answers(server)).toMatchObject([
-      { outcome: 'refused', reason: 'notLeader', leaderId: 'n2', count: 1 },
-    ]);
+    expect(answers(server)).toMatchObject([{ outcome: 'refused', leaderId: 'n2', count: 1 }]);
   });
 
   test('while another one is not committed (§6)', () => {
@@ -134,16 +135,16 @@ describe('a change is refused', () => {
       .step(reconfiguration(1, 'addLearner n4'))
       .step(reconfiguration(7, 'addLearner n5'));
 
-    expect(answers(leading)).toEqual(refusal('changeUnderWay'));
+    expect(answers(leading)).toEqual(refusal);
     expect(leading.server.log).toHaveLength(3);
   });
 
   test('while C-old,new is in force, and until C-new is committed (§6)', () => {
     const leading = settled().step(reconfiguration(1, 'addVoter n4'));
 
-    expect(answers(leading.step(request))).toEqual(refusal('changeUnderWay'));
+    expect(answers(leading.step(request))).toEqual(refusal);
     everywhere(leading, 'n2', 'n4');
-    expect(answers(leading.step(request))).toEqual(refusal('changeUnderWay'));
+    expect(answers(leading.step(request))).toEqual(refusal);
   });
 
   test('until the client of the last change is answered, which may wait for the leader’s own disk (§6, §8)', () => {
@@ -153,32 +154,30 @@ describe('a change is refused', () => {
     const meanwhile = answers(leading.step(request));
 
     expect(leading.server).toMatchObject({ commitIndex: 3, lastApplied: 2 });
-    expect(meanwhile).toEqual(refusal('changeUnderWay'));
+    expect(meanwhile).toEqual(refusal);
     expect(answers(leading.saved())).toEqual([{ outcome: 'done', token: 1, count: 1, index: 3 }]);
   });
 
   test('until the leader has committed an entry of its own term (thesis §4.1)', () => {
     const leading = leader({ term: 2, log: [1] }).saved();
 
-    expect(answers(leading.step(request))).toEqual(refusal('termNotCommitted'));
+    expect(answers(leading.step(request))).toEqual(refusal);
     leading.step(accepted({ term: 2, matchIndex: 1 }));
-    expect(answers(leading.step(request))).toEqual(refusal('termNotCommitted'));
+    expect(answers(leading.step(request))).toEqual(refusal);
     leading.step(accepted({ term: 2, prevLogIndex: 1, matchIndex: 2 }));
     expect(answers(leading.step(request))).toEqual([]);
   });
 
   test('if the members do not allow it (§6)', () => {
-    expect(answers(settled().step(reconfiguration(7, 'remove n9')))).toEqual(refusal('impossibleChange'));
-    expect(answers(settled().step({ ...request, changes: [] }))).toEqual(refusal('impossibleChange'));
+    expect(answers(settled().step(reconfiguration(7, 'remove n9')))).toEqual(refusal);
+    expect(answers(settled().step({ ...request, changes: [] }))).toEqual(refusal);
   });
 
   test('if it promotes a learner that has not caught up (thesis §4.2.1)', () => {
     const leading = settled(members('n1 n2 n3 + n4'));
 
-    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal('learnerLags'));
-    expect(answers(leading.step(reconfiguration(7, 'addLearner n5', 'promote n5')))).toEqual(
-      refusal('learnerLags'),
-    );
+    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal);
+    expect(answers(leading.step(reconfiguration(7, 'addLearner n5', 'promote n5')))).toEqual(refusal);
   });
 
   test('but accepted again after the one before it has ended (§6)', () => {
@@ -234,7 +233,7 @@ describe('a learner', () => {
     );
 
     expect(isCaughtUp(round(leading, 3))).toBe(false);
-    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal('learnerLags'));
+    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal);
   });
 
   test('may not be promoted if it lags again later (thesis §4.2.1)', () => {
@@ -253,6 +252,6 @@ describe('a learner', () => {
     leading.step(accepted({ from: 'n2', term: 2, matchIndex: 2 })).timeout('minimumElectionTimeout');
 
     expect([before, isCaughtUp(leading)]).toEqual([true, false]);
-    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal('learnerLags'));
+    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal);
   });
 });

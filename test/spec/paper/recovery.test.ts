@@ -1,3 +1,5 @@
+// @module-tag safety
+
 /** When a restarted server may answer from its state machine again. */
 
 import { describe, expect, test } from 'vitest';

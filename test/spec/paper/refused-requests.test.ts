@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { ServerEvent } from '../../../spec/events.ts';
 import {
   accepted,
+  appendEntries,
   installSnapshot,
   reconfiguration,
   snapshotAnswer,
@@ -11,6 +12,7 @@ import {
   transferTo,
 } from './events.ts';
 import { everyRole, timersOf, whoDoesNotLead } from './every-role.ts';
+import { safety } from './safety-tag.ts';
 import { follower, leader, type ServerUnderTest } from './server-fixture.ts';
 import { settled } from './settled-leader.ts';
 
@@ -34,6 +36,14 @@ test.each(inVain)('%s does not change when it refuses a %s (§8)', (_name, _type
   expect(server.last.answers).toEqual([refusal]);
   expect([server.server.role, server.last.orders]).toEqual([role, ['answer']]);
   expect(timersOf(server)).toEqual([]);
+});
+
+test('a deposed leader gives that as the reason for refusing its pending reads (thesis §6.4)', () => {
+  const server = settled()
+    .step({ type: 'ClientRead', token: 7, count: 1 })
+    .step(appendEntries({ term: 3 }));
+
+  expect(server.last.answers).toMatchObject([{ reason: 'notLeader' }]);
 });
 
 describe('a leader that refuses a change of members', () => {
@@ -105,7 +115,7 @@ test.each(everyRole)(
   },
 );
 
-test('a newer term in a response to a piece is written once, without other effects (§5.1)', () => {
+test('a newer term in a response to a piece is written once, without other effects (§5.1)', safety, () => {
   const server: ServerUnderTest = follower({ term: 3 }).step(snapshotAnswer({ term: 9, session: 1 }));
 
   expect(server.last.orders).toEqual(['saveTermAndVote']);

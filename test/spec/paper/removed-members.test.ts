@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { describe, expect, test } from 'vitest';
 import { accepted, preVoteResponse, reconfiguration, requestVoteResponse } from './events.ts';
 import { configurationEntry, members } from './members.ts';

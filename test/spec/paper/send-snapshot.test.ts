@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { AppendEntriesRequest } from '../../../spec/messages.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { accepted, proposal, rejected, snapshotMark } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { leader, type ServerUnderTest } from './server-fixture.ts';
 import { asks, hears, installed, mark, pieces, role, sending } from './snapshot-sender.ts';
 
@@ -148,14 +149,18 @@ describe('a follower that has installed the snapshot', () => {
     expect(leading.progress('n3')).toEqual({ nextIndex: 5, matchIndex: 4 });
   });
 
-  test('is acknowledged only in its session, because an earlier one may belong to another disk (§6)', () => {
-    const leading = sending();
+  test(
+    'is acknowledged only in its session, because an earlier one may belong to another disk (§6)',
+    safety,
+    () => {
+      const leading = sending();
 
-    leading.step(installed({ session: leading.sessionWith('n3') - 1 }));
+      leading.step(installed({ session: leading.sessionWith('n3') - 1 }));
 
-    expect(leading.progress('n3')?.matchIndex).toBe(0);
-    expect(leading.last.orders).toEqual([]);
-  });
+      expect(leading.progress('n3')?.matchIndex).toBe(0);
+      expect(leading.last.orders).toEqual([]);
+    },
+  );
 });
 
 describe('the window of a snapshot (thesis §10.2.1)', () => {

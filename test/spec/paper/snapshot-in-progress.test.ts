@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { accepted, rejected, snapshotMark, snapshotSaved } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { asks, hears, pieces, role, sending } from './snapshot-sender.ts';
 
 describe('while a follower receives a snapshot', () => {
@@ -76,18 +77,22 @@ describe('while a follower receives a snapshot', () => {
     expect(leading.last.started).toEqual(['snapshotPatience/n3', 'probeRetry/n3']);
   });
 
-  test('every answer counts for check quorum, and confirms its round of reads (thesis §6.2, §6.4)', () => {
-    const leading = sending()
-      .timeout('minimumElectionTimeout')
-      .step({ type: 'ClientRead', token: 9, count: 1 });
+  test(
+    'every answer counts for check quorum, and confirms its round of reads (thesis §6.2, §6.4)',
+    safety,
+    () => {
+      const leading = sending()
+        .timeout('minimumElectionTimeout')
+        .step({ type: 'ClientRead', token: 9, count: 1 });
 
-    leading.step(asks(10, { readRound: 1 }));
-    const read = leading.last.answers;
-    leading.timeout('minimumElectionTimeout');
+      leading.step(asks(10, { readRound: 1 }));
+      const read = leading.last.answers;
+      leading.timeout('minimumElectionTimeout');
 
-    expect(read).toMatchObject([{ outcome: 'readable', token: 9, count: 1 }]);
-    expect(leading.server.role).toBe('leader.supported.heartbeat');
-  });
+      expect(read).toMatchObject([{ outcome: 'readable', token: 9, count: 1 }]);
+      expect(leading.server.role).toBe('leader.supported.heartbeat');
+    },
+  );
 
   test('an answer without progress also counts for check quorum (thesis §6.2)', () => {
     const leading = sending()

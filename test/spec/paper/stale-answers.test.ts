@@ -1,3 +1,5 @@
+// @module-tag safety
+
 import { expect, test } from 'vitest';
 import { accepted, rejected } from './events.ts';
 import { leader } from './server-fixture.ts';

@@ -4,6 +4,7 @@ import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import { copyServerState } from '../../../spec/state.ts';
 import type { LogEntry, LogIndex, NodeId } from '../../../spec/vocabulary.ts';
 import { accepted, installSnapshot, proposal, reconfiguration, snapshotMark, transferTo } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { candidate, entriesOf, entryOf, follower, leader } from './server-fixture.ts';
 
 test('a copy of a server does not change with the server (Figure 2)', () => {
@@ -45,28 +46,32 @@ test('a copy shares no pending requests with the original (Figure 2)', () => {
   expect(receiver?.incomingSnapshot === receiving.server.incomingSnapshot).toBe(false);
 });
 
-test('a server starts with the durable contents of its disk, and knows none of it to be committed (Figure 2)', () => {
-  const log: LogEntry[] = entriesOf([1, 2]);
-  const image = {
-    id: 'n1' as NodeId,
-    configuration: simpleConfiguration(['n1' as NodeId]),
-    batchLimits: { maxBatchBytes: 1, maxBatchEntries: 1 },
-    flowLimits: { maxInFlightMessages: 1, maxInFlightBytes: 1, maxUncommittedBytes: 1 },
-    compactionLimits: { maxEntries: 1, maxBytes: 1, keptEntries: 0, pieceBytes: 1 },
-    snapshot: null,
-    currentTerm: 2 as LogEntry['term'],
-    votedFor: 'n2' as NodeId,
-    log,
-  };
+test(
+  'a server starts with the durable contents of its disk, and knows none of it to be committed (Figure 2)',
+  safety,
+  () => {
+    const log: LogEntry[] = entriesOf([1, 2]);
+    const image = {
+      id: 'n1' as NodeId,
+      configuration: simpleConfiguration(['n1' as NodeId]),
+      batchLimits: { maxBatchBytes: 1, maxBatchEntries: 1 },
+      flowLimits: { maxInFlightMessages: 1, maxInFlightBytes: 1, maxUncommittedBytes: 1 },
+      compactionLimits: { maxEntries: 1, maxBytes: 1, keptEntries: 0, pieceBytes: 1 },
+      snapshot: null,
+      currentTerm: 2 as LogEntry['term'],
+      votedFor: 'n2' as NodeId,
+      log,
+    };
 
-  const state = bootServerState(image);
-  log.push(entryOf(3, 2));
+    const state = bootServerState(image);
+    log.push(entryOf(3, 2));
 
-  expect(state).toMatchObject({ currentTerm: 2, votedFor: 'n2', leaderId: null, diskCheckIndex: 0 });
-  expect(state.log).toHaveLength(2);
-  expect([state.durableIndex, state.commitIndex, state.lastApplied]).toEqual([
-    2 as LogIndex,
-    0 as LogIndex,
-    0 as LogIndex,
-  ]);
-});
+    expect(state).toMatchObject({ currentTerm: 2, votedFor: 'n2', leaderId: null, diskCheckIndex: 0 });
+    expect(state.log).toHaveLength(2);
+    expect([state.durableIndex, state.commitIndex, state.lastApplied]).toEqual([
+      2 as LogIndex,
+      0 as LogIndex,
+      0 as LogIndex,
+    ]);
+  },
+);

@@ -3,6 +3,7 @@ import type { LeaseWish } from '../../../spec/messages.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { accepted, appendEntries, preVote } from './events.ts';
 import { members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { follower, type Given, leader, preCandidate } from './server-fixture.ts';
 
 const leaseLimits = { minimumElectionTimeoutMs: 100, clockDrift: 0 };
@@ -35,15 +36,15 @@ describe('a follower whose leader seems to have died (§5.6)', () => {
     ['has asked for a lease', ['yes']],
     ['has asked for one, and an earlier message arrives late', ['yes', 'no']],
     ['cannot say whether it wants one', ['unknown']],
-  ])('keeps its promise if the leader %s (thesis §6.4.1)', (_when, wishes) => {
+  ])('keeps its promise if the leader %s (thesis §6.4.1)', safety, (_when, wishes) => {
     expect(told(wishes).step(gone()).server.role).toBe('follower.hearing');
   });
 
-  test('keeps a promise that it may have given before its restart (thesis §6.4.1)', () => {
+  test('keeps a promise that it may have given before its restart (thesis §6.4.1)', safety, () => {
     expect(told(['no']).step(gone('n2', 99)).server.role).toBe('follower.hearing');
   });
 
-  test('owes the next leader nothing for the lease of the last one (thesis §6.4.1)', () => {
+  test('owes the next leader nothing for the lease of the last one (thesis §6.4.1)', safety, () => {
     const following = told(['yes']).step(appendEntries({ from: 'n3', term: 2, leaseWish: 'no' }));
 
     expect(following.step(gone('n3')).server.role).toBe('preCandidate');
@@ -64,20 +65,24 @@ test('a hint about another follower changes nothing (§5.6)', () => {
   expect(told(['no']).step(gone('n3')).server.role).toBe('follower.hearing');
 });
 
-test('a leader wants a lease from its first timed read to the end of its term (thesis §6.4.1)', () => {
-  const leading = leader({ term: 2, leaseLimits }).saved();
-  leading.step(accepted({ term: 2, matchIndex: 1 }));
-  const wishIn = () => leading.timeout('heartbeatInterval').last.to('n2');
-  const before = wishIn();
+test(
+  'a leader wants a lease from its first timed read to the end of its term (thesis §6.4.1)',
+  safety,
+  () => {
+    const leading = leader({ term: 2, leaseLimits }).saved();
+    leading.step(accepted({ term: 2, matchIndex: 1 }));
+    const wishIn = () => leading.timeout('heartbeatInterval').last.to('n2');
+    const before = wishIn();
 
-  const round = leading.step({ type: 'ClientRead', token: 1, count: 1, atMs: 5 }).last.to('n2');
+    const round = leading.step({ type: 'ClientRead', token: 1, count: 1, atMs: 5 }).last.to('n2');
 
-  expect([before, round, wishIn()]).toMatchObject([
-    [{ leaseWish: 'no' }],
-    [{ leaseWish: 'yes' }],
-    [{ leaseWish: 'yes' }],
-  ]);
-});
+    expect([before, round, wishIn()]).toMatchObject([
+      [{ leaseWish: 'no' }],
+      [{ leaseWish: 'yes' }],
+      [{ leaseWish: 'yes' }],
+    ]);
+  },
+);
 
 describe('a pre-candidate that gets a request for a pre-vote (thesis §9.6)', () => {
   test.each([

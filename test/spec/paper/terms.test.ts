@@ -8,6 +8,7 @@ import {
   requestVote,
   requestVoteResponse,
 } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { candidate, follower, leader, preCandidate, type ServerUnderTest } from './server-fixture.ts';
 
 const roles: readonly (readonly [string, () => ServerUnderTest])[] = [
@@ -92,7 +93,7 @@ test('a newer term has no known leader (§5.1)', () => {
   expect(following.server.leaderId).toBeNull();
 });
 
-test('a server that steps down within its term keeps its vote (§5.2)', () => {
+test('a server that steps down within its term keeps its vote (§5.2)', safety, () => {
   const standing = candidate({ term: 3 });
 
   standing.step(appendEntries({ term: 3 }));
@@ -138,7 +139,7 @@ test.each([
   }
 });
 
-test('term and vote are written together (Figure 2)', () => {
+test('term and vote are written together (Figure 2)', safety, () => {
   const voter = follower({ term: 1 });
 
   voter.step(requestVote({ term: 2 }));

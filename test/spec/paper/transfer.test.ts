@@ -11,6 +11,7 @@ import {
   transferTo,
 } from './events.ts';
 import { configurationEntry, members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import {
   candidate,
   entriesOf,
@@ -217,12 +218,16 @@ describe('a server that receives TimeoutNow', () => {
   const ready = () =>
     follower({ term: 2, log: [1, 2] }).step(appendEntries({ term: 2, prevLogIndex: 2, prevLogTerm: 2 }));
 
-  test('becomes a candidate at once, without pre-vote, although it hears the leader (thesis §3.10, §4.2.3)', () => {
-    const server = ready().step(timeoutNow({ term: 2, lastLogIndex: 2 }));
+  test(
+    'becomes a candidate at once, without pre-vote, although it hears the leader (thesis §3.10, §4.2.3)',
+    safety,
+    () => {
+      const server = ready().step(timeoutNow({ term: 2, lastLogIndex: 2 }));
 
-    expect(server.server).toMatchObject({ role: 'candidate.nominee', currentTerm: 3, votedFor: 'n1' });
-    expect(server.last.to('n3')).toMatchObject([{ type: 'RequestVoteRequest', mayDisruptLeader: true }]);
-  });
+      expect(server.server).toMatchObject({ role: 'candidate.nominee', currentTerm: 3, votedFor: 'n1' });
+      expect(server.last.to('n3')).toMatchObject([{ type: 'RequestVoteRequest', mayDisruptLeader: true }]);
+    },
+  );
 
   test('ignores it if its log is shorter than the leader’s (thesis §3.10)', () => {
     const server = ready().step(timeoutNow({ term: 2, lastLogIndex: 3 }));
@@ -231,7 +236,7 @@ describe('a server that receives TimeoutNow', () => {
     expect(server.server.role).toBe('follower.hearing');
   });
 
-  test('ignores it if the end of its log is not durable (thesis §3.10, §10.2.1)', () => {
+  test('ignores it if the end of its log is not durable (thesis §3.10, §10.2.1)', safety, () => {
     const news = { term: 2, prevLogIndex: 2, prevLogTerm: 2, entries: entriesOf([2], 2) };
     const server = ready().step(appendEntries(news));
 
@@ -255,7 +260,7 @@ describe('a server that receives TimeoutNow', () => {
   test.each([
     ['a learner', members('n2 n3 + n1')],
     ['no member', members('n2 n3')],
-  ])('ignores it if it is %s (§6, thesis §4.2.1)', (_what, configuration) => {
+  ])('ignores it if it is %s (§6, thesis §4.2.1)', safety, (_what, configuration) => {
     const server = follower({ term: 2, log: [1, 2], configuration }).step(
       timeoutNow({ term: 2, lastLogIndex: 2 }),
     );
@@ -263,7 +268,7 @@ describe('a server that receives TimeoutNow', () => {
     expect(server.last.orders).toEqual([]);
   });
 
-  test('ignores it if the latest configuration, committed or not, gives it no vote (§6)', () => {
+  test('ignores it if the latest configuration, committed or not, gives it no vote (§6)', safety, () => {
     const log = [...entriesOf([1]), configurationEntry(2, 2, 'n2 n3')];
 
     expect(follower({ term: 2, log }).step(timeoutNow({ term: 2, lastLogIndex: 2 })).last.orders).toEqual([]);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { appendEntries, requestVote } from './events.ts';
+import { safety } from './safety-tag.ts';
 import {
   candidate,
   entriesOf,
@@ -50,7 +51,7 @@ test('a voter refuses the second candidate of a term (§5.2)', () => {
   expect(voter.server.votedFor).toBe('n2');
 });
 
-test('a voter keeps its vote across a restart (§5.2)', () => {
+test('a voter keeps its vote across a restart (§5.2)', safety, () => {
   const restarted = follower({ term: 3, votedFor: 'n2' });
 
   restarted.step(requestVote({ from: 'n3', term: 3 }));
@@ -112,6 +113,7 @@ const comparisons: readonly (readonly [string, readonly number[], readonly [numb
 
 test.each(comparisons)(
   'the election restriction, when %s (§5.4.1)',
+  safety,
   (_case, log, [lastLogIndex, lastLogTerm], expected) => {
     const voter = follower({ term: 4, log });
 
@@ -157,7 +159,7 @@ test('a pre-candidate that has not voted votes for the candidate of its term, an
   expect(asking.server.role).toBe('follower.silent');
 });
 
-test('a pre-candidate refuses a candidate of its term with an outdated log (§5.4.1)', () => {
+test('a pre-candidate refuses a candidate of its term with an outdated log (§5.4.1)', safety, () => {
   const asking = preCandidate({ term: 3, log: [1, 2] });
 
   asking.step(requestVote({ term: 3, lastLogIndex: 1, lastLogTerm: 1 }));
@@ -175,7 +177,7 @@ test('a pre-candidate that was a candidate in this term stays one when it refuse
   expect(asking.server.role).toBe('preCandidate');
 });
 
-test('a voter compares its whole log, also entries that are not durable yet (§5.4.1)', () => {
+test('a voter compares its whole log, also entries that are not durable yet (§5.4.1)', safety, () => {
   const voter = follower({ term: 1 }).step(appendEntries({ entries: entriesOf([1]) }));
 
   voter.step(requestVote({ from: 'n3', term: 2, lastLogIndex: 0, lastLogTerm: 0 }));

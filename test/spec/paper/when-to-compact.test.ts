@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { applied } from './applied-entries.ts';
 import { appendEntries, snapshotFailed, snapshotMark, snapshotSaved } from './events.ts';
 import { configurationEntry } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf, entryOf, follower } from './server-fixture.ts';
 
 const compact = { type: 'CompactionRequested' } as const;
@@ -29,7 +30,7 @@ describe('a snapshot', () => {
     expect(server.step(compact).last.takenSnapshots).toMatchObject([{ lastIncludedIndex: 1 }]);
   });
 
-  test('is not taken while another one is being written (§7)', () => {
+  test('is not taken while another one is being written (§7)', safety, () => {
     const server = applied(2, { maxEntries: 2 });
 
     server.step(

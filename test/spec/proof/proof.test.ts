@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { root, runProve } from './proof-texts.ts';
 
-test('the model has the five guarantees, durable entries and fresh reads (Figure 3)', () => {
+test('the model has the five guarantees, durable entries, fresh reads and exclusive leases (Figure 3)', () => {
   const { status, stdout, stderr } = runProve(root);
 
   expect(status, stdout + stderr).toBe(0);
@@ -13,6 +13,8 @@ test('the model has the five guarantees, durable entries and fresh reads (Figure
     'Leader Completeness',
     'State Machine Safety',
     'Durability of applied entries',
-    'Freshness of ReadIndex reads',
+    'Freshness of reads, with or without a lease',
+    'Exclusive leases',
+    'One leader job at a time',
   ]);
 });

@@ -84,18 +84,17 @@ export const snapshotBugs: readonly KnownBug[] = [
     why: 'Pieces that arrive twice or in another order produce a corrupt snapshot.',
     simulation: { mode: 'cluster', firstSeed: 428 },
     exploration: { bounds: 'newcomer', violation: /A piece at \d came after/ },
-    changes: [
-      {
-        path: install,
-        from: 'return isOf(incomingSnapshot, event.snapshot) && event.offset === incomingSnapshot.offset;',
-        to: 'return isOf(incomingSnapshot, event.snapshot) && event.offset >= 0;',
-      },
-      {
-        path: install,
-        from: '  if (event.offset === 0) return !isOf(incomingSnapshot, event.snapshot);\n',
-        to: '',
-      },
-    ],
+    path: install,
+    from: 'return event.offset === (isContinuedBy(incomingSnapshot, event) ? incomingSnapshot.offset : 0);',
+    to: 'return isContinuedBy(incomingSnapshot, event);',
+  },
+  {
+    id: 'snapshot-of-two-leaders',
+    name: 'a follower continues the snapshot of one leader with the chunks of another',
+    why: 'Their bytes may differ, and the state machine restores the mixture.',
+    path: install,
+    from: 'incoming.from === from ||',
+    to: 'from !== null ||',
   },
   {
     id: 'snapshot-never-sent',

@@ -56,7 +56,7 @@ export function testInduction(core: ServerCore, mayContinue: (runs: number) => b
       ...changesOf(server.live, '', random.pick(run.servers).live.id, random),
     ]);
     apply();
-    observer.stepped(run, { server, event: NO_EVENT, original: null, sent: [], effects: new RunEffects() });
+    observer.stepped(run, { server, event: NO_EVENT, sent: [], effects: new RunEffects() });
     if (observer.brokenLemma !== null) continue;
     kept += 1;
     const violation = violationAfter(FOLLOWING_PHASES);

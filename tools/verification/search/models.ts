@@ -7,7 +7,13 @@ import { forcedClusterModel } from './models/forced-cluster-model.ts';
 import { lockModel } from './models/lock-model.ts';
 import { migrationModel } from './models/migration-model.ts';
 import { quorumModel } from './models/quorum-model.ts';
-import { type ModelFinding, type ModelOptions, type RandomModel, searchModel } from './models/random-runs.ts';
+import {
+  type ModelFinding,
+  type ModelOptions,
+  play,
+  type RandomModel,
+  searchModel,
+} from './models/random-runs.ts';
 import type { ChartName } from './searched-branches.ts';
 
 export type { ModelFinding };
@@ -31,6 +37,13 @@ export function searchModels(charts: readonly ChartName[], options: ModelOptions
 /** Its runs are much longer than those of the other models, so it has a budget of its own. */
 export const searchAdmission = (options: ModelOptions): ModelFinding | null =>
   searchModel(admissionModel, options);
+
+/** Replays the run of a finding, and returns what it breaks now. */
+export function replayModel({ model, run, isLemma }: ModelFinding) {
+  const all = [...models.map(([, one]) => one), admissionModel, quorumModel];
+  const journal = play(all.find(({ name }) => name === model) as RandomModel<unknown, unknown>, run);
+  return isLemma ? journal.brokenLemma : journal.violation;
+}
 
 const QUORUM_RUNS = 500;
 

@@ -197,10 +197,15 @@ class Search {
       random: this.#random.fork('admission'),
       runs: charts.includes('server') ? beside : runs,
     };
+    const taken = {
+      add: (branch: number) => {
+        this.#features.branches.add(branch);
+        if (this.#affected.has(branch)) this.#affectedCount += 1;
+      },
+    };
     let found: ModelFinding | null = null;
     while (this.#mayContinue()) {
       this.#forgetFeatures();
-      const taken = this.#features.branches;
       found =
         searchModels(charts, { random: this.#random, runs, taken }) ??
         (charts.includes('admission') ? searchAdmission({ ...ofAdmission, taken }) : null) ??

@@ -1,10 +1,11 @@
 /**
- * The snapshot that a server is writing or receiving. Its bytes are derived from its index and size, so that
- * mixing chunks of different snapshots is detected.
+ * The snapshot that a server is writing or receiving. Its bytes are derived from its index, its size and its
+ * sender, so that mixing chunks of different snapshots is detected.
  */
 
 import type { InstallSnapshotRequest, SnapshotMetadata } from '../../../generated/vocabulary.ts';
 import type { DiskView } from '../../../spec/properties/cluster-view.ts';
+import { indexOfServer } from './cluster-settings.ts';
 
 /** The size of the snapshots that servers take. It can be divided into two or three chunks. */
 export const snapshotBytes = 6;
@@ -18,9 +19,9 @@ export interface SnapshotWrite {
 }
 
 /** A snapshot of the server's own state machine. */
-export function ownSnapshot(mark: SnapshotMetadata, bytes = snapshotBytes): SnapshotWrite {
+export function ownSnapshot(mark: SnapshotMetadata, bytes = snapshotBytes, sender = 0): SnapshotWrite {
   const whole = { ...mark, bytes };
-  return { mark: whole, content: contentOf(whole, 0, bytes), isWhole: true };
+  return { mark: whole, content: contentOf(whole, sender), isWhole: true };
 }
 
 /** Adds a chunk to `write`, or begins another snapshot. Returns an error message if neither is possible. */
@@ -39,12 +40,12 @@ export function withPiece(
 
 /** Completes the snapshot. Returns an error message if the written bytes are not those of `mark`. */
 export function wholeSnapshot(write: SnapshotWrite | null, mark: SnapshotMetadata): SnapshotWrite | string {
-  const wanted = contentOf(mark, 0, mark.bytes);
+  const wanted = contentOf(mark, Math.floor((write?.content[0] ?? 0) / VALUES_PER_SENDER));
   const isIt =
     write?.content.length === wanted.length && wanted.every((byte, at) => write.content[at] === byte);
   return isIt
     ? { mark, content: wanted, isWhole: true }
-    : `It keeps as ${nameOf(mark)} what is something else.`;
+    : `It saves bytes as ${nameOf(mark)} that no server has sent as a whole.`;
 }
 
 /** Fills the request with its chunk. Returns an error message if the disk no longer has that snapshot. */
@@ -56,12 +57,16 @@ export function filledPiece(
   const { snapshot: mark, offset } = request;
   if (snapshot?.lastIncludedIndex !== mark.lastIncludedIndex)
     return `It sends pieces of ${nameOf(mark)}, and its disk has ${snapshot === null ? 'none' : nameOf(snapshot)}.`;
-  return { ...request, data: Uint8Array.from(contentOf(mark, offset, byteCount)) };
+  const content = contentOf(mark, indexOfServer(request.from), offset + byteCount);
+  return { ...request, data: Uint8Array.from(content.slice(offset)) };
 }
 
-function contentOf(mark: SnapshotMetadata, from: number, count: number): readonly number[] {
-  const first = 16 * mark.lastIncludedIndex + (mark.bytes - snapshotBytes) + from;
-  return Array.from({ length: count }, (_, at) => (first + at) % 256);
+/** Each of five servers has a range of byte values to itself. A prime, so that indexes differ within it. */
+const VALUES_PER_SENDER = 47;
+
+function contentOf(mark: SnapshotMetadata, sender: number, length = mark.bytes): readonly number[] {
+  const first = 16 * mark.lastIncludedIndex + 8 * (mark.bytes - snapshotBytes);
+  return Array.from({ length }, (_, at) => sender * VALUES_PER_SENDER + ((first + at) % VALUES_PER_SENDER));
 }
 
 const nameOf = ({ lastIncludedIndex, lastIncludedTerm }: SnapshotMetadata) =>

@@ -12,7 +12,10 @@ import type { TookEffect } from './exactly-once.ts';
 import type { Life } from './life.ts';
 import type { World } from './world.ts';
 
-/** Each snapshot begins with the number of commands that it covers. */
+/**
+ * Each snapshot begins with the number of commands that it covers. All its bytes are masked with a key of its
+ * server, as if it were encrypted. The highest byte of that number is 0, so the first byte is the key.
+ */
 const headerBytes = 4;
 
 /** The prime of the FNV hash. */
@@ -87,6 +90,7 @@ export class WatchedMachine implements StateMachine {
     let header: Uint8Array | null = headerOf(position);
     let sum = 0;
     let isComplete = false;
+    const key = hashChunk(0, Buffer.from(this.#dependencies.server.id));
     return {
       next: () => {
         const chunk = header ?? source.next();
@@ -94,7 +98,7 @@ export class WatchedMachine implements StateMachine {
         if (chunk !== null) sum = hashChunk(sum, chunk);
         else if (!isComplete) this.#record(position, sum);
         isComplete ||= chunk === null;
-        return chunk;
+        return chunk && masked(chunk, key);
       },
       close: () => source.close(),
     };
@@ -104,9 +108,12 @@ export class WatchedMachine implements StateMachine {
     const sink = this.#opened().restore();
     const header = new Uint8Array(headerBytes);
     let filled = 0;
+    let key: number | undefined;
     let sum = 0;
     return {
-      write: (chunk) => {
+      write: (received) => {
+        key ??= received[0];
+        const chunk = masked(received, key ?? 0);
         sum = hashChunk(sum, chunk);
         const headed = Math.min(headerBytes - filled, chunk.length);
         header.set(chunk.subarray(0, headed), filled);
@@ -152,6 +159,8 @@ export class WatchedMachine implements StateMachine {
     return this.#machine;
   }
 }
+
+const masked = (chunk: Uint8Array, key: number) => chunk.map((byte) => byte ^ key);
 
 function headerOf(position: number): Uint8Array {
   const header = new Uint8Array(headerBytes);

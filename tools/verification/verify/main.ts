@@ -90,7 +90,7 @@ async function printVerdict(flags: Flags): Promise<void> {
   print(`\nResult: ${group}. Next: ${next}`);
   const seconds = (performance.now() - began) / 1000;
   if (group !== 'no objection') process.exitCode ||= 1;
-  const { violation, trace } = finding ?? {};
+  const { violation, trace, failsWithoutEdit } = finding ?? {};
   console.log(
     json
       ? JSON.stringify({
@@ -98,6 +98,7 @@ async function printVerdict(flags: Flags): Promise<void> {
           group,
           violation,
           trace,
+          failsWithoutEdit,
           shard: flags.shard,
           searches,
           seconds,

@@ -40,12 +40,15 @@ it.each(['check', 'cluster'])(
   },
 );
 
-it('runs with its own tools if its spec has the properties, but not the proved model', () => {
+it.each([
+  ['0.2.0', 'properties', 'invariant-checker.ts'],
+  ['0.3.0', 'proof', 'model.ts'],
+])('runs with its own tools if its spec is that of %s', (release, folder, file) => {
   const project = earlierProject();
   const kitOf = (version: string) => join(project, `packages/raftchart-kit-${version}.tgz`);
-  renameSync(kitOf('0.1.0'), kitOf('0.2.0'));
-  mkdirSync(join(project, 'spec/properties'));
-  writeFileSync(join(project, 'spec/properties/invariant-checker.ts'), '');
+  renameSync(kitOf('0.1.0'), kitOf(release));
+  mkdirSync(join(project, 'spec', folder));
+  writeFileSync(join(project, 'spec', folder, file), '');
 
   expect(generatorOf(project)).toBe('earlier');
 });

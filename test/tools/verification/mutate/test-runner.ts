@@ -29,13 +29,16 @@ describe.each =
     for (const given of rowsOf(table)) body(...given);
   };
 
-export function test(title: string, body: Body): void {
-  tests.push({ title, run: body as () => unknown });
+type Definition = readonly [Body] | readonly [options: object, Body];
+
+export function test(title: string, ...definition: Definition): void {
+  tests.push({ title, run: definition.at(-1) as () => unknown });
 }
 
 test.each =
   (table: readonly unknown[]) =>
-  (title: string, body: Body): void => {
+  (title: string, ...definition: Definition): void => {
+    const body = definition.at(-1) as Body;
     for (const given of rowsOf(table))
       tests.push({ title: titleFor(title, given), run: () => body(...given) });
   };

@@ -127,3 +127,49 @@ it('a path of the model-based tests leads a server of a cluster to its rare tran
 
   expect([...Array(100).keys()].some(reachesGoal)).toBe(true);
 });
+
+it('a server whose snapshot has outlived its term halts for a deposed leader, as the manual says', () => {
+  const script = `cluster S1 S2 S3 S4 S5
+elect S1
+settle
+
+# As in Figure 8: only S2 gets 2@1, and S5 wins term 2 and writes 2@2, which nobody gets.
+partition S1 S2 | S3 S4 S5
+propose S1 "a"
+settle
+crash S1
+elect S5
+saved S5
+deliver S5->* RequestVoteRequest
+saved S3 S4
+deliver *->S5 RequestVoteResponse
+saved S5
+heal
+partition S1 S3 S4 | S2 | S5
+
+# S1 wins term 3, and commits 2@1 with 3@3.
+restart S1
+elect S1
+settle
+elect S1
+settle
+expect S1 leader term 3 commit 3
+
+# S2 hears of that. Its snapshot through 2@1 becomes durable before term 3 does, and then it loses power.
+heal
+partition S1 S2 S3 S4 | S5
+heartbeat S1
+deliver S1->S2
+snapshot S2
+snapshotted S2
+crash S2 losing unsynced
+restart S2
+
+# S5 has not noticed term 3.
+heal
+unreachable S5 S2
+heartbeat S5
+deliver S5->S2`;
+
+  expect(() => play(script, 'a.scenario.txt')).toThrow('CommittedEntryContradicted');
+});

@@ -1,8 +1,9 @@
 /** The search for violations in random runs, with faults that are planted into the core. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { LogIndex } from '../../../../generated/vocabulary.ts';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
+import { actions } from '../../../../spec/proof/model.ts';
 import { isLeader } from '../../../../spec/properties/cluster-view.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { Run } from '../../../../tools/verification/search/cluster-run.ts';
@@ -13,6 +14,11 @@ import { recordRun } from '../../../../tools/verification/search/record-run.ts';
 import { drawRound } from '../../../../tools/verification/search/rounds.ts';
 import { RunEffects } from '../../../../tools/verification/search/run-effects.ts';
 import { search } from '../../../../tools/verification/search/search.ts';
+import {
+  allCharts,
+  chartOf,
+  searchedBranches,
+} from '../../../../tools/verification/search/searched-branches.ts';
 import { withFault } from '../explore/faulty-core.ts';
 
 const searchWith = (core: ServerCore, phases = 5_000) =>
@@ -25,6 +31,32 @@ describe('in random runs of small clusters', () => {
     expect(finding).toBeNull();
     expect(brokenInvariants).toEqual([]);
     expect(phases).toBeGreaterThanOrEqual(6_000);
+  });
+
+  it('takes every action of the model, and serves a read in every tenth phase', () => {
+    const names = Object.keys(actions) as (keyof typeof actions)[];
+    const spies = new Map(names.map((name) => [name, vi.spyOn(actions, name)]));
+    onTestFinished(() => void vi.restoreAllMocks());
+    const countOf = (name: keyof typeof actions) => spies.get(name)?.mock.calls.length ?? 0;
+
+    const { phases } = searchWith(generatedCore);
+
+    expect(names.filter((name) => countOf(name) === 0)).toEqual([]);
+    expect(countOf('serveRead') + countOf('serveLeasedRead')).toBeGreaterThan(phases / 10);
+  });
+
+  it.each(allCharts)('counts how often it takes the edited transitions of the %s chart', (chart) => {
+    const edited = searchedBranches.filter((branch) => chartOf(branch) === chart);
+
+    const { affectedCount } = search({
+      core: generatedCore,
+      seed: 1,
+      charts: [chart],
+      affectedBranches: new Set(edited.map(({ number }) => number)),
+      mayContinue: (phases) => phases < 10,
+    });
+
+    expect(affectedCount).toBeGreaterThan(0);
   });
 
   it('a follower that commits its whole log violates safety (§5.3)', () => {

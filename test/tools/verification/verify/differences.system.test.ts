@@ -16,6 +16,7 @@ import {
   ACCEPTED_FAILURES,
   acceptDifferences,
 } from '../../../../tools/verification/verify/differences/accepted-failures.ts';
+import { isSafetyCritical, titleOf } from '../../../../tools/verification/verify/differences/difference.ts';
 import { findDifferences } from '../../../../tools/verification/verify/differences/find-differences.ts';
 
 const repository = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -89,6 +90,7 @@ test('failing tests and changed scenarios are found, and accepted ones are expec
   expect(tests).toEqual([
     {
       kind: 'test',
+      isSafety: false,
       path,
       line: 5,
       testName: 'a majority of three is two (§5.2)',
@@ -96,6 +98,7 @@ test('failing tests and changed scenarios are found, and accepted ones are expec
     },
     {
       kind: 'test',
+      isSafety: false,
       path,
       line: 8,
       testName: 'each server has one vote (§5.2)',
@@ -127,6 +130,22 @@ test('failing tests and changed scenarios are found, and accepted ones are expec
     '',
   ]);
   expect(await findDifferences(root)).toEqual([violation]);
+});
+
+test('a safety test is known by its tag, not by its title, and no record excuses it', async () => {
+  const path = 'test/spec/paper/quorums.test.ts';
+  const tagged = files[path].replace("two votes (§5.2)',", "$& { tags: 'safety' },");
+  writeFileSync(join(root, path), tagged.replace('a majority of three is two (§5.2)', 'a lease (§6)'));
+  // In two parts, or vitest would give the tag to this file.
+  const moduleTag = ['//', '@module-tag safety'].join(' ');
+  writeFileSync(
+    join(root, 'test/spec/paper/whole.test.ts'),
+    `${moduleTag}\nimport { expect, test } from 'vitest';\ntest('any', () => expect(1).toBe(2));`,
+  );
+
+  const found = await findDifferences(root);
+
+  expect(found.filter(isSafetyCritical).map(titleOf)).toEqual(['a candidate needs two votes (§5.2)', 'any']);
 });
 
 test('the list of accepted failures is removed with its last entry', () => {

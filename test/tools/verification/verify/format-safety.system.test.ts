@@ -178,7 +178,7 @@ it('a broken lemma is explained with its source and its guarantee, and cannot be
   const { lines } = await describe((violation) => ({ ...violation, id: 'I39' }), undefined, 'lemma');
 
   expect(lines[0]).toBe(
-    'NOT SHOWN TO BE SAFE. The edit breaks lemma I39, "sessions are not reused" (§5.3, §6):',
+    'NOT SHOWN TO BE SAFE. A run breaks lemma I39, "sessions are not reused" (§5.3, §6):',
   );
   expect(lines[2]).toMatch(/^The guarantee of leader completeness rests on it/);
   expect(lines.join('\n')).toContain('countVote (spec/rules/elections.ts');

@@ -36,7 +36,7 @@ describe('the search soon finds', () => {
     ['I48', 'rules/reconfiguration.ts', 'supporters = []', 'supporters = membersOf(configuration)'],
     ['I58', 'rules/rest.ts', 'futureVoters.includes(id) ||', ''],
     ['I14', 'rules/durability.ts', 'message.installed ? message.lastIncludedIndex : 0', '0'],
-    ['I55', 'rules/leadership.ts', 'ledTerm(state) !== term ||', 'state.currentTerm !== term ||'],
+    ['model', 'rules/leadership.ts', 'ledTerm(state) !== term ||', 'state.currentTerm !== term ||'],
     ['I73', 'boot.ts', 'log[before]?.term === start.term ?', 'before >= 0 ?'],
     [
       'I73',
@@ -55,7 +55,7 @@ describe('the search soon finds', () => {
   /** Each violates several properties, and the seed decides which of them a search meets first. */
   it.each([
     ['answer', 'rules/clients.ts', 'next.token += share;', 'next.token += 1;'],
-    ['I54', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
+    ['model', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
   ])('%s among others, after an edit of %s', async (id, file, from, to) => {
     const bug = { id, name: id, why: '', path: `spec/${file}`, from, to };
     const search = await planter.plant(plantedBug(bug));

@@ -46,23 +46,6 @@ it('only the three verdicts with exit code 0 are no objection', () => {
   expect(passing.map(([verdict]) => verdict)).toEqual(['searched', 'no difference', 'unchanged']);
 });
 
-it.each([
-  ['a', 'only entries of its own term are committed by counting (§5.4.2)', true],
-  ['a', 'I6: The term of a server never decreases.', true],
-  ['a', 'a follower waits (thesis §6.4.1)', true],
-  ['a', 'a follower waits (thesis §6.2, §6.4)', true],
-  ['a', 'a learner does not count (§6)', true],
-  ['a', 'a learner does not count (thesis §4.2.1)', true],
-  ['a', 'a voter keeps its vote across a restart (§5.2)', true],
-  ['durability', 'a response waits (Figure 2)', true],
-  ['a', 'a leader sends heartbeats (§5.2)', false],
-  ['a', 'a leader without a majority steps down (thesis §6.2)', false],
-])('in %s.test.ts, safety depends on "%s": %s', (file, testName, expected) => {
-  const path = `test/spec/paper/${file}.test.ts`;
-
-  expect(isSafetyCritical({ kind: 'test', path, testName, line: 1, changes: [] })).toBe(expected);
-});
-
 it('a scenario that breaks a lemma cannot be accepted, but one that breaks a design invariant can', () => {
   const isCritical = (after: string) =>
     isSafetyCritical({ kind: 'scenario', path: 'a.scenario.txt', title: 'A', before: '', after });

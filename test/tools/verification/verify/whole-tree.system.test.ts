@@ -1,10 +1,12 @@
 /** `verify` on copies of the repository: its verdict is about the files, whatever git knows of them. */
 
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { searchedBranches } from '../../../../tools/verification/search/searched-branches.ts';
 import { findEditedBranches } from '../../../../tools/verification/verify/safety/edited-branches.ts';
 import {
   buryEditInHistory,
+  edit,
   newCopy,
   removeHistory,
   shortenHistory,
@@ -32,4 +34,20 @@ it('the unedited spec is told what was proved, what was searched, and how long t
 
   expect(result.text).toMatch(/^PROVED .*^SEARCHED: .*^LISTED: \S+ has \d+ entries.*^Result: no objection/ms);
   expect(result).toMatchObject({ code: 0, verdict: 'searched' });
+});
+
+it('a run is blamed on the edit only if it passes without that edit', async () => {
+  const root = newCopy();
+  const elections = join(root, 'spec/rules/elections.ts');
+  edit(elections, 'state.votedFor === event.candidateId', 'event.candidateId !== state.id');
+  const guilty = await verify(root, '--search-only');
+  buryEditInHistory(root);
+  edit(elections, 'state.currentTerm + 1', '1 + state.currentTerm');
+
+  const innocent = await verify(root, '--search-only');
+
+  expect(guilty).toMatchObject({ verdict: 'unsafe', failsWithoutEdit: false });
+  expect(innocent).toMatchObject({ verdict: 'unsafe', failsWithoutEdit: true });
+  expect(innocent.text).toContain('This run also fails without the edit');
+  expect(innocent.text).not.toContain('The edit:');
 });

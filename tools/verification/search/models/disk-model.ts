@@ -51,6 +51,7 @@ const MAX_RESTARTS = 600;
 
 /** The setting is the number of starts that a server lists. */
 export const diskModel: RandomModel<number, DiskAction> = {
+  name: 'disk',
   draw(random) {
     const kinds = drawKinds<DiskAction['kind']>(random, usualActions, optionalActions);
     const counts = random.chance(0.2) ? COUNTS : COUNTS.filter((count) => count <= 3);

@@ -33,6 +33,7 @@ const ADDRESS = 'the new address';
 const SERVERS = [0, 1, 2, 3, 4].map(nameOfServer);
 
 export const forcedClusterModel: RandomModel<null, SurvivorAction> = {
+  name: 'forced cluster',
   draw(random) {
     const kinds = drawKinds<SurvivorAction['kind']>(random, usualActions, optionalActions);
     const configurations = [0, 1, 2].map(() => drawConfiguration(random));

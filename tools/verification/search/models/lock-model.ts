@@ -69,6 +69,7 @@ const liveness = {
 };
 
 export const lockModel: RandomModel<LockSettings, LockAction> = {
+  name: 'lock',
   livenessId: liveness.id,
   draw(random) {
     const clockDrift = random.pick([0, 0.01, 0.1, 0.3, 0.5]);

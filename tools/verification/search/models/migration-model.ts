@@ -34,6 +34,7 @@ const safety = { id: 'migration', name: 'A key range has one owner, which has al
 const liveness = { id: 'migrationStandstill', name: 'Once all faults have ended, a migration ends.' };
 
 export const migrationModel: RandomModel<null, MigrationAction> = {
+  name: 'migration',
   livenessId: liveness.id,
   draw(random) {
     const kinds = drawKinds(random, usualActions, optionalActions);

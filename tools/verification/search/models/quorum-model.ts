@@ -16,6 +16,7 @@ const SERVERS = Array.from({ length: 64 }, (_, index) => nameOfServer(index));
 
 /** An action is the server that agrees. */
 export const quorumModel: RandomModel<Configuration, NodeId> = {
+  name: 'quorum',
   draw(random) {
     const servers = SERVERS.slice(0, random.between(1, random.pick([10, 20, SERVERS.length])));
     // Some servers are in neither list, and must not count.

@@ -14,13 +14,17 @@ export interface ModelFinding {
   /** True if only a lemma is broken, and users would see no violation. */
   readonly isLemma: boolean;
   readonly isLiveness: boolean;
-  /** The shortened run, as it is printed. */
+  /** The name of the model, and the shortened run, to replay it. */
+  readonly model: string;
+  readonly run: DrawnRun<unknown, unknown>;
+  /** That run, as it is printed. */
   readonly story: readonly string[];
   /** For each action, the transitions that it took, by their numbers in searched-branches.ts. */
   readonly branches: readonly (readonly number[])[];
 }
 
 export interface RandomModel<Settings, Action> {
+  readonly name: string;
   /** The id of its liveness property, if it has one. */
   readonly livenessId?: string;
   /** Draws a whole run. */
@@ -82,7 +86,7 @@ export interface ModelOptions {
   readonly random: SeededRandom;
   readonly runs: number;
   /** Gets the transitions of all runs. */
-  readonly taken: Set<number>;
+  readonly taken: { add(branch: number): void };
 }
 
 /** Prefers a safety violation to a broken lemma, and that to a liveness violation. */
@@ -161,7 +165,8 @@ function findingOf<Settings, Action>(
   if (end >= 0) story.length = end + 1;
   const violation = journal[kind] as Violation;
   const isLiveness = violation.id === model.livenessId;
-  return { kind: 'model', violation, isLemma: kind === 'brokenLemma', isLiveness, story, branches };
+  const isLemma = kind === 'brokenLemma';
+  return { kind: 'model', model: model.name, run: shortest, violation, isLemma, isLiveness, story, branches };
 }
 
 /** Swarm testing: a random subset of the optional actions reaches rarer states than all of them together. */

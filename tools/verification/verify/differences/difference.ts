@@ -24,6 +24,8 @@ export interface TestDifference extends InFile {
   readonly testName: string;
   /** The line of the expectation that fails; null if it is unknown. */
   readonly line: number | null;
+  /** True if the test has the tag `safety`. */
+  readonly isSafety?: boolean;
   /** The first values that differ. */
   readonly changes: readonly Change[];
 }
@@ -57,28 +59,7 @@ export interface OutdatedDifference extends InFile {
 
 export type Difference = TestDifference | ScenarioDifference | FailureDifference | OutdatedDifference;
 
-/**
- * Of the paper: §5.4 (safety), §6 (membership), and Figures 3 and 8. Of the thesis: §3.8 (persisted state),
- * §4 (membership), §6.3 (sessions) and §6.4 (reads and leases).
- */
-const SAFETY_CITATION = /§(3\.8|4|5\.4|6(?!\.[12]))|Figure [38]\b/;
-/** Durability has no section of its own, and not every test cites one. */
-const SAFETY_WORDS =
-  /\b(leases?|promises?|reads?|durable|crash|(a|its) restart|keeps its vote|written|halts)\b/;
-/** The files of test/spec/paper in which every test counts. */
-const SAFETY_FILES = [
-  /\/(lease|leadership|needed-vote|locks|clocks|reads|evaluation)/,
-  /\/((re)?configuration|member-changes|removed-members|future-voters|forced-cluster|well-formed)/,
-  /\/(durability|commitment|stale-answers|recovery|boot-with-snapshot|installed-snapshot|dropped-entries)/,
-];
-
 const lemmaIds = [OUTSIDE_MODEL, ...lemmas.map(({ id }) => id)];
-
-export function isSafetyTest(path: string, testName: string): boolean {
-  if (lemmaIds.some((id) => testName.startsWith(`${id}:`))) return true;
-  const isInFile = SAFETY_FILES.some((pattern) => pattern.test(path.replaceAll('\\', '/')));
-  return isInFile || SAFETY_CITATION.test(testName) || SAFETY_WORDS.test(testName);
-}
 
 /**
  * True if the difference breaks a lemma, or a test of something that Raft's safety depends on. `--accept`
@@ -87,7 +68,7 @@ export function isSafetyTest(path: string, testName: string): boolean {
 export function isSafetyCritical(difference: Difference): boolean {
   if (difference.kind === 'scenario')
     return lemmaIds.some((id) => difference.after.includes(` violates ${id} `));
-  return difference.kind === 'test' && isSafetyTest(difference.path, difference.testName);
+  return difference.kind === 'test' && difference.isSafety === true;
 }
 
 export const titleOf = (difference: Difference) =>

@@ -15,16 +15,11 @@ import {
   testKey,
 } from './accepted-failures.ts';
 import { type DescribedFailure, describeFailure, type ExpectationError } from './describe-failure.ts';
-import {
-  type FailureDifference,
-  isSafetyTest,
-  type OutdatedDifference,
-  type ScenarioDifference,
-} from './difference.ts';
+import type { FailureDifference, OutdatedDifference, ScenarioDifference } from './difference.ts';
 
 /** The details of a failed test, which `findDifferences` turns into a `Difference` of the same `kind`. */
 export type TestFailure =
-  | ({ readonly kind: 'test' } & DescribedFailure)
+  | ({ readonly kind: 'test'; readonly isSafety: boolean } & DescribedFailure)
   | Pick<ScenarioDifference, 'kind' | 'before' | 'after'>
   | Pick<FailureDifference, 'kind' | 'isViolation' | 'message'>
   | Pick<OutdatedDifference, 'kind'>;
@@ -38,8 +33,8 @@ declare module 'vitest' {
 const SCENARIO_TESTS = 'test/spec/scenarios/scenarios.test.ts';
 const hint = 'If this is intended, run `npm run verify -- --accept`.';
 
-function failureOf(path: string, error: ExpectationError): TestFailure {
-  if (path !== SCENARIO_TESTS) return { kind: 'test', ...describeFailure(error) };
+function failureOf(path: string, isSafety: boolean, error: ExpectationError): TestFailure {
+  if (path !== SCENARIO_TESTS) return { kind: 'test', isSafety, ...describeFailure(error) };
   const { expected, actual, message, cause } = error;
   // A changed transcript fails a comparison of two strings. Any other error means that the scenario aborted.
   if (typeof expected === 'string' && typeof actual === 'string')
@@ -64,15 +59,16 @@ export default class ProtocolTestRunner extends TestRunner {
   async runTask(test: RunnerTestCase): Promise<void> {
     const path = relative(this.config.root, test.file.filepath);
     const key = testKey(path, testNameOf(test));
+    const isSafety = test.tags?.includes('safety') ?? false;
     // The file may have been edited by hand, or written by an older version.
-    const accepted = isSafetyTest(path, testNameOf(test)) ? undefined : this.#accepted.get(key)?.join('\n');
+    const accepted = isSafety ? undefined : this.#accepted.get(key)?.join('\n');
     const error = await errorOf(TestRunner.getTestFn(test));
     if (error === null) {
       if (accepted === undefined) return;
       test.meta.failure = { kind: 'outdated' };
       throw new Error(`This test passes, but ${ACCEPTED_FAILURES} lists it as failing. ${hint}`);
     }
-    const failure = failureOf(path, error);
+    const failure = failureOf(path, isSafety, error);
     const now = failure.kind === 'test' ? failure.changes.map(formatChange).join('\n') : null;
     if (accepted !== undefined && now === accepted) return;
     test.meta.failure = failure;

@@ -47,7 +47,13 @@ export async function describeCounterexample(
 ): Promise<readonly string[]> {
   const { severity, violation, eventCount, cluster, trace, fatal, affected, story, firstEffect } = finding;
   const isStuck = severity === 'liveness';
+  const isOlder = finding.failsWithoutEdit === true;
   const locate = locatorFor(root);
+  const ofEdit = [
+    ...describeLines(changedLines(root)),
+    ...describeFirstEffect(firstEffect),
+    ...describeEdit(affected, edited, locate),
+  ];
   const lastRules = new Set(fatal.flatMap((branch) => describeActions(branch, locate)));
   const run =
     trace === null
@@ -59,10 +65,8 @@ export async function describeCounterexample(
           '1@2 is the entry at index 1 of term 2.',
         ];
   return [
-    ...headline(
-      finding,
-      [...edited.functions].map((name) => `${name} (${locate(name)})`),
-    ),
+    ...headline(finding, isOlder ? [] : [...edited.functions].map((name) => `${name} (${locate(name)})`)),
+    ...(isOlder ? ['This run also fails without the edit, so it says nothing about the edit.'] : []),
     `${isStuck ? 'After' : `Violated on ${violation.server} after`} ${eventCount} steps: ${violation.seen}`,
     '',
     ...run,
@@ -74,10 +78,8 @@ export async function describeCounterexample(
           '',
         ]
       : []),
-    ...describeLines(changedLines(root)),
-    ...describeFirstEffect(firstEffect),
-    ...describeEdit(affected, edited, locate),
-    ...(isStuck || affected.length > 0 || lastRules.size === 0
+    ...(isOlder ? [] : ofEdit),
+    ...(isStuck || (affected.length > 0 && !isOlder) || lastRules.size === 0
       ? []
       : ['Rules that ran in the last step:', ...lastRules]),
     '',
@@ -109,7 +111,7 @@ function describeLemma(violation: Violation): readonly string[] {
       `NOT SHOWN TO BE SAFE. After a message that the lemmas allow, this does not hold: ${meaningOf(violation)}`,
     ];
   return [
-    `NOT SHOWN TO BE SAFE. The edit breaks lemma ${lemma.id}, "${lemma.name}" (${lemma.paper}):`,
+    `NOT SHOWN TO BE SAFE. A run breaks lemma ${lemma.id}, "${lemma.name}" (${lemma.paper}):`,
     `  ${lemma.meaning}`,
     `The guarantee of ${guarantee.name} rests on it: ${guarantee.meaning}`,
   ];

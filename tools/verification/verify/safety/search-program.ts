@@ -3,7 +3,7 @@
  * starts seconds faster than one that compiles hundreds.
  */
 
-import { realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import type { Overlay } from '../../bugs/bundle.ts';
@@ -16,6 +16,8 @@ export interface SearchProgram {
   readonly worker: string;
   /** The bundle of the core from before the edit. Null if there is no git history to compare with. */
   readonly oldCore: string | null;
+  /** Likewise, that of replay-finding.ts. */
+  readonly oldReplay: string | null;
 }
 
 /**
@@ -31,15 +33,20 @@ export async function bundleSearch(root: string, probed: Overlay): Promise<Searc
   const sources = new Map(
     Object.entries(probed).map(([path, text]) => [realpathSync(join(root, path)), text]),
   );
-  const [oldCore] = await Promise.all([
-    // The verdict must not depend on whether an earlier commit compiles.
-    bundleOldCore(root).catch(() => null),
+  const before = sourcesBefore(root);
+  // If git lacks the earlier generated/, a replay would run the edited chart, and excuse it.
+  const hasOldCode = [...(before?.keys() ?? [])].some((path) => basename(path) === 'spec-digest.txt');
+  const [oldCore, oldReplay] = await Promise.all([
+    before && bundleOld(root, 'generated/server/step.ts', before),
+    before && hasOldCode
+      ? bundleOld(root, 'tools/verification/verify/safety/replay-finding.ts', before)
+      : null,
     bundle(root, 'tools/verification/verify/safety/search-worker.ts', worker, [
       findingProbes(root),
       loading(sources),
     ]),
   ]);
-  return { worker, oldCore };
+  return { worker, oldCore, oldReplay };
 }
 
 export const bundleSimulator = (root: string) =>
@@ -52,12 +59,13 @@ export async function bundleProgram(root: string, entry: string): Promise<string
   return path;
 }
 
-async function bundleOldCore(root: string): Promise<string | null> {
-  const before = sourcesBefore(root);
-  if (before === null) return null;
-  const path = `${folder}/old-core.mjs`;
-  await bundle(root, 'generated/server/step.ts', path, [withoutExistenceCheck, loading(before)]);
-  return path;
+/** Null if that fails: the verdict must not depend on whether an earlier commit compiles. */
+function bundleOld(root: string, entry: string, before: ReadonlyMap<string, string>): Promise<string | null> {
+  const path = `${folder}/old-${basename(entry, '.ts')}.mjs`;
+  return bundle(root, entry, path, [withoutExistenceCheck, loading(before)]).then(
+    () => path,
+    () => null,
+  );
 }
 
 /** Where `spec/` is a symlink, a relative path does not lead from it to the tools. */
@@ -119,7 +127,9 @@ function sourcesBefore(root: string): ReadonlyMap<string, string> | null {
 const withoutExistenceCheck: Plugin = {
   name: 'without existence check',
   setup(builder) {
-    builder.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => ({ path: resolve(resolveDir, path) }));
+    builder.onResolve({ filter: /^\./ }, ({ path, resolveDir }) =>
+      existsSync(resolve(resolveDir, path)) ? undefined : { path: resolve(resolveDir, path) },
+    );
   },
 };
 

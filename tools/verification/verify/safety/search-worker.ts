@@ -39,8 +39,9 @@ export interface SearchTask extends SearchPlan {
   readonly affectedBranches: readonly number[];
   /** The folder for traces. */
   readonly folder: string;
-  /** A module with the core from before the edit. Its path is relative to the root. */
+  /** See `SearchProgram`. */
   readonly oldCore: string | null;
+  readonly oldReplay: string | null;
 }
 
 /** A finding that can be sent to another process. */
@@ -63,6 +64,8 @@ export interface ReportedFinding {
   readonly story: readonly string[];
   /** Null if no step differs, or if there is no core from before the edit. */
   readonly firstEffect: FirstEffect | null;
+  /** True if the run fails in the same way with the spec from before the edit. */
+  readonly failsWithoutEdit?: boolean;
 }
 
 export interface TakenBranch {
@@ -91,11 +94,18 @@ const PHASES_PER_REPORT = 500;
 
 const report = (message: WorkerReport) => process.send?.(message);
 
+const load = async (path: string | null) => path && import(pathToFileURL(join(repository, path)).href);
+
+/** The old spec may throw on an event that the edit has added. Then nothing is known. */
+const failsBefore = ({ oldReplay }: SearchTask, finding: Finding | ModelFinding): Promise<boolean> =>
+  load(oldReplay)
+    .then((old) => old?.failsAlike(finding) === true)
+    .catch(() => false);
+
 async function runTask(task: SearchTask): Promise<void> {
   const { seed, isDeep = false, near, paths, charts, affectedBranches, folder } = task;
   const context = { core: generatedCore, effects: new RunEffects() };
-  const oldCore: ServerCore | null =
-    task.oldCore === null ? null : await import(pathToFileURL(join(repository, task.oldCore)).href);
+  const oldCore: ServerCore | null = await load(task.oldCore);
   const summaryOf = (finding: Finding | ModelFinding, branches: ModelFinding['branches']) => ({
     severity: severityOf(finding),
     violation: finding.violation,
@@ -136,9 +146,10 @@ async function runTask(task: SearchTask): Promise<void> {
     mayContinue: within(task.phases),
     isDeep,
   });
+  const failsWithoutEdit = found.finding !== null && (await failsBefore(task, found.finding));
   report({
     kind: 'result',
-    counterexample: found.finding && reported(found.finding),
+    counterexample: found.finding && { ...reported(found.finding), failsWithoutEdit },
     brokenInvariants: found.brokenInvariants.map(reported),
     phases: found.phases,
     branches: [...found.branches],

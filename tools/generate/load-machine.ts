@@ -30,7 +30,7 @@ export async function loadMachine(
  * Uses duck typing, because `instanceof` fails if the project and the generator use different copies of
  * XState.
  */
-function isMachine(value: unknown): value is AnyStateMachine {
+export function isMachine(value: unknown): value is AnyStateMachine {
   return typeof value === 'object' && value !== null && 'implementations' in value && 'root' in value;
 }
 

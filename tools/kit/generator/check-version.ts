@@ -3,7 +3,7 @@
 import { literalIn } from '../../generate/chart-syntax.ts';
 import { calleeOf } from '../../generate/machine-calls.ts';
 import type { Refusals } from '../../generate/refusal.ts';
-import { callsIn, Node, type SourceFile } from '../../generate/spec-source.ts';
+import { callsIn, Node, type SourceFile, ts } from '../../generate/spec-source.ts';
 import type { ProjectSource } from './project-source.ts';
 
 /** Exports of XState 4 that version 5 does not have. */
@@ -18,8 +18,8 @@ const oldExports = [
   'send',
   'spawn',
 ];
-const oldKeys = ['cond', 'predictableActionArguments', 'schema', 'services', 'tsTypes'];
-const oldMethods = ['withConfig', 'withContext'];
+/** Not `schema` and `services`, which are also ordinary names of states and fields. */
+const oldKeys = ['cond', 'predictableActionArguments', 'tsTypes'];
 /** Exports of XState 6 that version 5 does not have. */
 const newExports = ['createAsyncLogic', 'createCallbackLogic', 'createListenLogic', 'types'];
 
@@ -34,7 +34,7 @@ export function refuseOtherVersion(source: ProjectSource, file: SourceFile, refu
   const old = exportIn(oldExports) ?? file.forEachDescendant((each) => (isOld(each) ? each : undefined));
   const found = old ?? exportIn(newExports);
   if (found === undefined) return false;
-  const name = Node.isImportSpecifier(found) ? found.getName() : (found.getText().split(' =>')[0] ?? '');
+  const name = Node.isImportSpecifier(found) ? found.getName() : found.getText();
   const problem = `This chart is written for XState ${old === undefined ? 6 : 4}: it uses '${name}'. The generator needs XState 5.`;
   const fix =
     old === undefined
@@ -76,16 +76,13 @@ export function refuseInlineSpawns(
   }
 }
 
-/** The name of a property or of a method that only version 4 has. */
+/** The name of a property that only version 4 has. */
 function isOld(node: Node): boolean {
-  if (!Node.isIdentifier(node)) return false;
-  const parent = node.getParent();
-  if (Node.isPropertyAssignment(parent) || Node.isShorthandPropertyAssignment(parent))
-    return parent.getNameNode() === node && oldKeys.includes(node.getText()) && isInChart(parent);
-  return Node.isPropertyAccessExpression(parent) && oldMethods.includes(node.getText());
+  const isKey = node.getParentIfKind(ts.SyntaxKind.PropertyAssignment)?.getNameNode() === node;
+  return isKey && oldKeys.includes(node.getText()) && isInChart(node);
 }
 
-/** False for application data, such as `assign({ services: [] })`. */
+/** False for application data, such as `assign({ cond: true })`. */
 function isInChart(property: Node): boolean {
   const around = property.getFirstAncestor((each) => Node.isCallExpression(each) || Node.isParametered(each));
   return around !== undefined && ['createMachine', 'Machine'].includes(calleeOf(around));

@@ -5,7 +5,7 @@ import type { AnyStateMachine } from 'xstate';
 import { ChartSyntax } from '../../generate/chart-syntax.ts';
 import { refuseSyntaxError } from '../../generate/diagnostics/compiler-errors.ts';
 import { pascal } from '../../generate/emit/names.ts';
-import { loadMachine } from '../../generate/load-machine.ts';
+import { isMachine, loadMachine } from '../../generate/load-machine.ts';
 import type { Refusals } from '../../generate/refusal.ts';
 import { ts } from '../../generate/spec-source.ts';
 import { refuseUndeclared } from './check-undeclared.ts';
@@ -37,13 +37,15 @@ export async function readCharts(
   if (project.machineFiles.length === 0)
     refusals.add('spec/', 'There is no chart.', 'Export a machine from a file spec/NAME.machine.ts.');
   for (const file of project.machineFiles) {
-    if (refuseOtherVersion(project, file, refusals) || refuseFactory(project, file, refusals)) continue;
+    if (refuseOtherVersion(project, file, refusals)) continue;
+    // `loadMachine` reports why a file does not load.
+    const exports: Record<string, unknown> = await project.load(file).catch(() => ({}));
+    if (!Object.values(exports).some(isMachine) && refuseFactory(project, file, refusals)) continue;
     const syntax = new ChartSyntax(project, file);
     const machine = await loadMachine(project, syntax, refusals);
     if (machine === undefined) continue;
     refuseUndeclared(machine, syntax, refusals);
     const source = project.pathOf(file);
-    const exports = await project.load(file);
     const key = Object.keys(exports).find((each) => exports[each] === machine && each !== 'default');
     charts.push({
       machine,

@@ -1,5 +1,7 @@
 /** What an ordinary chart may not contain: each with its location, the reason and a fix. */
 
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { generatedHeader, generateProject } from '../../../../tools/kit/generator/generate-project.ts';
 import { SpecFixture } from '../../generate/spec-fixture.ts';
@@ -35,13 +37,18 @@ it.each([
 it('refuses a machine that depends on the parameters of a function, and no other function', async () => {
   const made = (parameter: string) => `import { createMachine } from 'xstate';
 export function createGate(${parameter}) {
-  return createMachine({ id: 'gate', on: { Opened: {} } });
+  return createMachine({ id: 'gate', context: { services: [] }, on: { Opened: {} } });
 }
 `;
 
   fixture.write({ 'spec/gate.machine.ts': made('_name: string') });
   const { refusals } = await generateProject(fixture.root, { check: false });
-  fixture.write({ 'spec/gate.machine.ts': made('') });
+  // Node.js loads a file only once, so the others need new names.
+  rmSync(join(fixture.root, 'spec/gate.machine.ts'));
+  fixture.write({
+    'spec/door.machine.ts': made(''),
+    'spec/side.machine.ts': `${made('_name: string')}export const side = createGate('side');`,
+  });
   const { files } = await generateProject(fixture.root, { check: false });
 
   expect(refusals).toMatchObject([
@@ -50,7 +57,7 @@ export function createGate(${parameter}) {
       problem: 'This machine is created by a function with parameters, for which its module has no values.',
     },
   ]);
-  expect(files.at(-1)?.text).toContain('export const gate');
+  expect(files.slice(-2).map(({ path }) => path)).toEqual(['door.ts', 'side.ts']);
 });
 
 it.each([

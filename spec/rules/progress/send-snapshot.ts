@@ -137,8 +137,8 @@ export function pieceIsRequested(
 }
 
 /**
- * Continues at the position that the follower reports. It may have chunks from another leader, or have lost
- * some. @paper Figure 13
+ * Continues at the position that the follower reports. It may have chunks from an earlier session, or have
+ * lost some. @paper Figure 13
  */
 export function moveToPiece(follower: FollowerProgress, event: InstallSnapshotResponse): void {
   follower.snapshotOffset = event.offset;

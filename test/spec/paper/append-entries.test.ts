@@ -20,15 +20,19 @@ function answer(server: ServerUnderTest) {
   return server.last.to('n2').find(({ type }) => type === 'AppendEntriesResponse');
 }
 
-test('AppendEntries 1: a follower rejects AppendEntries whose term is older than its own (§5.1)', () => {
-  const server = following(1);
+test(
+  'AppendEntries 1: a follower rejects AppendEntries whose term is older than its own (§5.1)',
+  safety,
+  () => {
+    const server = following(1);
 
-  server.step(appendEntries({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entries: entriesOf([3], 1) }));
+    server.step(appendEntries({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entries: entriesOf([3], 1) }));
 
-  expect(answer(server)).toMatchObject({ success: false, term: 4 });
-  expect(server.terms()).toEqual([1]);
-  expect(server.last.started).toEqual([]);
-});
+    expect(answer(server)).toMatchObject({ success: false, term: 4 });
+    expect(server.terms()).toEqual([1]);
+    expect(server.last.started).toEqual([]);
+  },
+);
 
 test('AppendEntries 2: a follower rejects entries when its log has none at prevLogIndex (§5.3)', () => {
   const server = following(1);
@@ -59,7 +63,7 @@ test('AppendEntries 2: a follower rejects entries when its entry at prevLogIndex
   expect(server.terms()).toEqual([1, 2, 2]);
 });
 
-test('AppendEntries 2: a heartbeat is checked like entries (§5.3)', () => {
+test('AppendEntries 2: a heartbeat is checked like entries (§5.3)', safety, () => {
   const server = following(1, 2);
 
   server.step(from(2, 3));
@@ -67,7 +71,7 @@ test('AppendEntries 2: a heartbeat is checked like entries (§5.3)', () => {
   expect(answer(server)).toMatchObject({ success: false, conflictTerm: 2, conflictIndex: 2 });
 });
 
-test('AppendEntries 3: a conflicting entry is removed, with all that follow it (§5.3)', () => {
+test('AppendEntries 3: a conflicting entry is removed, with all that follow it (§5.3)', safety, () => {
   const server = following(1, 2, 2, 2);
 
   server.step(from(1, 1, 3));
@@ -85,7 +89,7 @@ test('AppendEntries 3: removed entries no longer count as durable (§5.3)', safe
   expect(server.server.durableIndex).toBe(1);
 });
 
-test('AppendEntries 3: entries without a conflict stay, also those after the new ones (§5.3)', () => {
+test('AppendEntries 3: entries without a conflict stay, also those after the new ones (§5.3)', safety, () => {
   const server = following(1, 2, 2, 2);
 
   server.step(from(1, 1, 2));
@@ -95,7 +99,7 @@ test('AppendEntries 3: entries without a conflict stay, also those after the new
   expect(answer(server)).toMatchObject({ success: true, matchIndex: 2 });
 });
 
-test('AppendEntries 3: a heartbeat removes nothing (§5.3)', () => {
+test('AppendEntries 3: a heartbeat removes nothing (§5.3)', safety, () => {
   const server = following(1, 2, 2);
 
   server.step(from(1, 1));
@@ -132,7 +136,7 @@ test('AppendEntries 4: a duplicate request changes nothing (§5.3)', () => {
   expect(answer(server)).toMatchObject({ success: true, matchIndex: 2 });
 });
 
-test('AppendEntries 4: a late, older request removes nothing (§5.3)', () => {
+test('AppendEntries 4: a late, older request removes nothing (§5.3)', safety, () => {
   const server = following(1).step(from(1, 1, 4, 4, 4));
 
   server.step(from(1, 1, 4));
@@ -158,16 +162,20 @@ test.each(commits)(
   },
 );
 
-test('AppendEntries 5: entries that the request has not verified are not committed (Figure 2)', () => {
-  const server = following(1, 2, 2);
+test(
+  'AppendEntries 5: entries that the request has not verified are not committed (Figure 2)',
+  safety,
+  () => {
+    const server = following(1, 2, 2);
 
-  server.step(appendEntries({ term: 4, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 3 }));
+    server.step(appendEntries({ term: 4, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 3 }));
 
-  expect(server.server.commitIndex).toBe(1);
-  expect(server.last.applied).toEqual([entryOf(1, 1)]);
-});
+    expect(server.server.commitIndex).toBe(1);
+    expect(server.last.applied).toEqual([entryOf(1, 1)]);
+  },
+);
 
-test('AppendEntries 5: commitIndex never decreases (Figure 2)', () => {
+test('AppendEntries 5: commitIndex never decreases (Figure 2)', safety, () => {
   const server = following(1, 1, 1).step(
     appendEntries({ term: 4, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 }),
   );
@@ -178,7 +186,7 @@ test('AppendEntries 5: commitIndex never decreases (Figure 2)', () => {
   expect(server.last.applied).toEqual([]);
 });
 
-test('AppendEntries 5: a rejected request commits nothing (§5.3)', () => {
+test('AppendEntries 5: a rejected request commits nothing (§5.3)', safety, () => {
   const server = following(1, 2);
 
   server.step(appendEntries({ term: 4, prevLogIndex: 2, prevLogTerm: 3, leaderCommit: 2 }));
@@ -186,7 +194,7 @@ test('AppendEntries 5: a rejected request commits nothing (§5.3)', () => {
   expect(server.server.commitIndex).toBe(0);
 });
 
-test('a follower writes entries before it responds (§5.3)', () => {
+test('a follower writes entries before it responds (§5.3)', safety, () => {
   const server = following(1);
 
   server.step(from(1, 1, 4));
@@ -195,7 +203,7 @@ test('a follower writes entries before it responds (§5.3)', () => {
   expect(server.last.sent[0]?.ahead).toBe(false);
 });
 
-test('a follower that accepts entries follows their leader and restarts its timers (§5.2)', () => {
+test('a follower that accepts entries follows their leader and restarts its timers (§5.2)', safety, () => {
   const server = following(1);
 
   server.step(from(1, 1));
@@ -204,14 +212,18 @@ test('a follower that accepts entries follows their leader and restarts its time
   expect(server.last.started).toEqual(['electionTimeout', 'minimumElectionTimeout']);
 });
 
-test('a follower that rejects entries still follows their leader and restarts its timers (§5.2)', () => {
-  const server = following(1);
+test(
+  'a follower that rejects entries still follows their leader and restarts its timers (§5.2)',
+  safety,
+  () => {
+    const server = following(1);
 
-  server.step(from(5, 3));
+    server.step(from(5, 3));
 
-  expect(server.server).toMatchObject({ role: 'follower.hearing', leaderId: 'n2' });
-  expect(server.last.started).toEqual(['electionTimeout', 'minimumElectionTimeout']);
-});
+    expect(server.server).toMatchObject({ role: 'follower.hearing', leaderId: 'n2' });
+    expect(server.last.started).toEqual(['electionTimeout', 'minimumElectionTimeout']);
+  },
+);
 
 test.each([
   ['a pre-candidate', () => preCandidate({ term: 4, log: [1] })],

@@ -1,5 +1,3 @@
-// @module-tag safety
-
 import { describe, expect, test } from 'vitest';
 import { committedConfiguration, configurationAt } from '../../../spec/rules/configurations.ts';
 import type { LogEntry, LogIndex } from '../../../spec/vocabulary.ts';
@@ -12,6 +10,7 @@ import {
   requestVoteResponse,
 } from './events.ts';
 import { configurationEntry, members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { candidate, entriesOf, entryOf, follower, leader } from './server-fixture.ts';
 import { settled } from './settled-leader.ts';
 
@@ -25,14 +24,14 @@ const [first, second, third] = [
 const changing: readonly LogEntry[] = [first, second];
 
 describe('a configuration in the log', () => {
-  test('takes effect when it is in the log, committed or not (§6)', () => {
+  test('takes effect when it is in the log, committed or not (§6)', safety, () => {
     const server = follower({ term: 1 }).step(appendEntries({ entries: changing }));
 
     expect(server.server).toMatchObject({ configuration: members(joint), commitIndex: 0 });
     expect(server.last.configurations).toEqual([members(joint)]);
   });
 
-  test('takes effect from its entry on; until then the one before it counts (§6)', () => {
+  test('takes effect from its entry on; until then the one before it counts (§6)', safety, () => {
     const { server } = follower({ term: 1, log: [...changing, third] });
 
     const at = [0, 1, 2, 3, 4].map((index) => configurationAt(server, index as LogIndex).voters.join(' '));
@@ -49,7 +48,7 @@ describe('a configuration in the log', () => {
     expect([before, committedConfiguration(server.server)]).toEqual([members('n1 n2 n3'), members(joint)]);
   });
 
-  test('loses effect when its entry is replaced, and the one before it counts again (§6)', () => {
+  test('loses effect when its entry is replaced, and the one before it counts again (§6)', safety, () => {
     const server = follower({ term: 2, log: [...changing, third] });
 
     server.step(appendEntries({ term: 2, prevLogIndex: 2, prevLogTerm: 1, entries: [entryOf(3, 2)] }));
@@ -61,7 +60,7 @@ describe('a configuration in the log', () => {
     expect(server.server.configurations).toHaveLength(1);
   });
 
-  test('takes effect also when it replaces another one (§6)', () => {
+  test('takes effect also when it replaces another one (§6)', safety, () => {
     const server = follower({ term: 2, log: changing });
     const other = configurationEntry(2, 2, 'n1 n2 n3 + n6');
 
@@ -77,7 +76,7 @@ describe('a configuration in the log', () => {
     expect(server.server.configurations).toHaveLength(2);
   });
 
-  test('is found by a starting server, however long its log is (§6)', () => {
+  test('is found by a starting server, however long its log is (§6)', safety, () => {
     const { server } = follower({ term: 1, log: [...changing, ...entriesOf([1, 1], 2)] });
 
     expect(server.configuration).toEqual(members(joint));
@@ -130,7 +129,7 @@ describe('in a joint configuration', () => {
     expect(server.last.sent.map(({ to }) => to)).toEqual(['n4', 'n5', 'n2', 'n3']);
   });
 
-  test('an election needs a majority of both configurations (§6)', () => {
+  test('an election needs a majority of both configurations (§6)', safety, () => {
     expect(votesOf('n4', 'n5')).toBe('candidate.nominee');
     expect(votesOf('n2', 'n3')).toBe('candidate.nominee');
     expect(votesOf('n2', 'n4')).toBe('leader.supported.heartbeat');
@@ -160,7 +159,7 @@ describe('in a joint configuration', () => {
 
   const leading = () => leader({ term: 2, log }).saved();
 
-  test('a commit needs a majority of both configurations (§6)', () => {
+  test('a commit needs a majority of both configurations (§6)', safety, () => {
     const server = leading();
     server.step(accepted({ from: 'n4', term: 2, matchIndex: 3 }));
     server.step(accepted({ from: 'n5', term: 2, matchIndex: 3 }));
@@ -171,7 +170,7 @@ describe('in a joint configuration', () => {
     expect([byNewOnly, server.server.commitIndex]).toEqual([0, 3]);
   });
 
-  test('a voter of C-old alone cannot commit (§6)', () => {
+  test('a voter of C-old alone cannot commit (§6)', safety, () => {
     const server = leading();
 
     server.step(accepted({ from: 'n2', term: 2, matchIndex: 3 }));
@@ -180,19 +179,23 @@ describe('in a joint configuration', () => {
     expect(server.server.commitIndex).toBe(0);
   });
 
-  test('check quorum and reads need a majority of both configurations (§6, thesis §6.2, §6.4)', () => {
-    const server = leading();
-    for (const from of ['n2', 'n3', 'n4', 'n5']) server.step(accepted({ from, term: 2, matchIndex: 2 }));
-    server.timeout('minimumElectionTimeout').step({ type: 'ClientRead', token: 5, count: 1 });
+  test(
+    'check quorum and reads need a majority of both configurations (§6, thesis §6.2, §6.4)',
+    safety,
+    () => {
+      const server = leading();
+      for (const from of ['n2', 'n3', 'n4', 'n5']) server.step(accepted({ from, term: 2, matchIndex: 2 }));
+      server.timeout('minimumElectionTimeout').step({ type: 'ClientRead', token: 5, count: 1 });
 
-    server.step(accepted({ from: 'n4', term: 2, matchIndex: 3, readRound: 1 }));
-    server.step(accepted({ from: 'n5', term: 2, matchIndex: 3, readRound: 1 }));
-    const read = server.last.answers;
-    server.timeout('minimumElectionTimeout');
+      server.step(accepted({ from: 'n4', term: 2, matchIndex: 3, readRound: 1 }));
+      server.step(accepted({ from: 'n5', term: 2, matchIndex: 3, readRound: 1 }));
+      const read = server.last.answers;
+      server.timeout('minimumElectionTimeout');
 
-    expect(read).toEqual([]);
-    expect(server.server.role).toBe('follower.silent');
-  });
+      expect(read).toEqual([]);
+      expect(server.server.role).toBe('follower.silent');
+    },
+  );
 
   test('all members of both configurations, and every learner, receive the log (§6, thesis §4.2.1)', () => {
     const server = leader({ term: 2, log: [first, configurationEntry(2, 1, 'n1 n2 n3 to n1 n4 + n6')] });
@@ -236,7 +239,7 @@ describe('a server without a vote', () => {
     expect(server.last.to('n2')).toMatchObject([{ voteGranted: true }]);
   });
 
-  test('votes of learners and unknown servers do not count (thesis §4.2.1)', () => {
+  test('votes of learners and unknown servers do not count (thesis §4.2.1)', safety, () => {
     const server = candidate({ term: 2, configuration }).saved();
 
     for (const from of ['n4', 'n9']) server.step(requestVoteResponse({ from, term: 2 }));
@@ -244,7 +247,7 @@ describe('a server without a vote', () => {
     expect(server.server.role).toBe('candidate.nominee');
   });
 
-  test('copies on learners do not count (thesis §4.2.1)', () => {
+  test('copies on learners do not count (thesis §4.2.1)', safety, () => {
     const leading = leader({ term: 2, configuration })
       .saved()
       .step(accepted({ from: 'n4', term: 2, matchIndex: 1 }));
@@ -260,7 +263,7 @@ describe('a server without a vote', () => {
     expect(leading.timeout('minimumElectionTimeout').server.role).toBe('follower.silent');
   });
 
-  test('the answer of a learner does not confirm a read (thesis §4.2.1, §6.4)', () => {
+  test('the answer of a learner does not confirm a read (thesis §4.2.1, §6.4)', safety, () => {
     const leading = settled(configuration).step({ type: 'ClientRead', token: 5, count: 1 });
 
     leading.step(accepted({ from: 'n4', term: 2, matchIndex: 2, readRound: 1 }));
@@ -292,7 +295,7 @@ describe('a server without a vote in its latest configuration', () => {
     expect(server.last.sent.map(({ to }) => to)).toEqual(['n2', 'n3']);
   });
 
-  test('does not count its own vote (thesis §4.2.2)', () => {
+  test('does not count its own vote (thesis §4.2.2)', safety, () => {
     const server = follower({ term: 1, log: [entryOf(1, 1), leaving] }).timeout('electionTimeout');
 
     server.step(preVoteResponse({ from: 'n2', term: 2 }));

@@ -1,11 +1,10 @@
-// @module-tag safety
-
 /** The runtime has entries dropped from the log, in spite of `keptEntries`. */
 
 import { expect, test } from 'vitest';
 import type { LogIndex } from '../../../spec/vocabulary.ts';
 import { applied } from './applied-entries.ts';
 import { accepted, entriesApplied, proposal, rejected, snapshotMark, snapshotSaved } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { leader, type ServerUnderTest } from './server-fixture.ts';
 
 const drop = (index: number) => ({ type: 'CompactionRequested', dropThrough: index as LogIndex }) as const;
@@ -13,7 +12,7 @@ const drop = (index: number) => ({ type: 'CompactionRequested', dropThrough: ind
 const withSnapshot = (server: ServerUnderTest, index: number) =>
   server.step({ type: 'CompactionRequested' }).step(snapshotSaved(snapshotMark(index, 1)));
 
-test('a server drops the requested entries that its snapshot covers, and no others (§7)', () => {
+test('a server drops the requested entries that its snapshot covers, and no others (§7)', safety, () => {
   const server = withSnapshot(applied(3, { keptEntries: 10 }), 3);
 
   server.step(drop(2));
@@ -41,7 +40,7 @@ test('a request for entries that are already dropped causes no snapshot (§7)', 
   expect(only.last.orders).toEqual([]);
 });
 
-test('entries that are still being applied stay in the log (§7)', () => {
+test('entries that are still being applied stay in the log (§7)', safety, () => {
   const server = applied(3, { keptEntries: 10, machineLags: true }).step(entriesApplied(1));
   server.step(snapshotSaved(snapshotMark(3, 1)));
 

@@ -26,7 +26,7 @@ test('a candidate increases its term and votes for itself (§5.2)', () => {
   });
 });
 
-test('a candidate writes term and vote before it sends its requests (§5.2)', () => {
+test('a candidate writes term and vote before it sends its requests (§5.2)', safety, () => {
   const server = follower({ term: 3 });
 
   server.step({ type: 'ElectionRequested' });
@@ -81,7 +81,7 @@ test.each(electorates)('a candidate wins with %i votes, its own included, of %j 
   expect(standing.server.role).toBe('leader.supported.heartbeat');
 });
 
-test('a candidate with two votes of four is not elected (§5.2)', () => {
+test('a candidate with two votes of four is not elected (§5.2)', safety, () => {
   const standing = candidate({ voters: four }).saved();
 
   standing.step(requestVoteResponse({ from: 'n2' }));
@@ -91,7 +91,7 @@ test('a candidate with two votes of four is not elected (§5.2)', () => {
   expect(standing.server.role).toBe('candidate.nominee');
 });
 
-test('a duplicate vote counts once (§5.2)', () => {
+test('a duplicate vote counts once (§5.2)', safety, () => {
   const standing = candidate({ voters: five }).saved();
 
   standing.step(requestVoteResponse({ from: 'n2' })).step(requestVoteResponse({ from: 'n2' }));
@@ -99,7 +99,7 @@ test('a duplicate vote counts once (§5.2)', () => {
   expect(standing.server.role).toBe('candidate.nominee');
 });
 
-test('the vote of a server that is not a voter does not count (§5.2)', () => {
+test('the vote of a server that is not a voter does not count (§5.2)', safety, () => {
   const standing = candidate().saved();
 
   standing.step(requestVoteResponse({ from: 'n9' }));
@@ -107,7 +107,7 @@ test('the vote of a server that is not a voter does not count (§5.2)', () => {
   expect(standing.server.role).toBe('candidate.nominee');
 });
 
-test('a vote for an earlier election does not count (§5.1)', () => {
+test('a vote for an earlier election does not count (§5.1)', safety, () => {
   const standing = candidate({ term: 3 }).saved();
 
   standing.step(requestVoteResponse({ term: 2 }));
@@ -115,7 +115,7 @@ test('a vote for an earlier election does not count (§5.1)', () => {
   expect(standing.server.role).toBe('candidate.nominee');
 });
 
-test('votes of one election do not count in the next (§5.2)', () => {
+test('votes of one election do not count in the next (§5.2)', safety, () => {
   const standing = candidate({ voters: five })
     .saved()
     .step(requestVoteResponse({ from: 'n2' }));

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import type { PeerMessage } from '../../../spec/messages.ts';
 import { travelsExpress } from '../../../spec/rules/express.ts';
 import { accepted, appendEntries, preVote, proposal, rejected, requestVoteResponse } from './events.ts';
-import { safety } from './safety-tag.ts';
 import { entriesOf, follower, leader } from './server-fixture.ts';
 import { hears, mark, pieces } from './snapshot-sender.ts';
 
@@ -31,7 +30,7 @@ describe('a leader with an express connection (§5.6)', () => {
     ]);
   });
 
-  test('confirms a read without the entries in flight (thesis §6.4)', safety, () => {
+  test('confirms a read without the entries in flight (thesis §6.4)', () => {
     const leading = idleLeader().step(proposal(1, 7)).step({ type: 'ClientRead', token: 9, count: 1 });
     const asked = leading.last.to('n2');
 
@@ -41,7 +40,7 @@ describe('a leader with an express connection (§5.6)', () => {
     expect(leading.last.answers).toMatchObject([{ outcome: 'readable', token: 9 }]);
   });
 
-  test('renews its lease by express (thesis §6.4.1)', safety, () => {
+  test('renews its lease by express (thesis §6.4.1)', () => {
     const leading = leader({ ...given, leaseLimits: { minimumElectionTimeoutMs: 100, clockDrift: 0 } });
 
     leading.step({ type: 'HeartbeatRequested', atMs: 5 });

@@ -1,5 +1,3 @@
-// @module-tag safety
-
 /** Learners that become voters when they have caught up. */
 
 import { describe, expect, test } from 'vitest';
@@ -12,6 +10,7 @@ import {
   transferTo,
 } from './events.ts';
 import { configurationEntry, members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { entryOf, leader, type ServerUnderTest } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -25,7 +24,7 @@ function round(leading: ServerUnderTest, matchIndex = 2): ServerUnderTest {
 }
 
 describe('a learner that was added as a future voter', () => {
-  test('is answered for when it is added, and has no vote yet (thesis §4.2.1)', () => {
+  test('is answered for when it is added, and has no vote yet (thesis §4.2.1)', safety, () => {
     const leading = everywhere(settled().step(reconfiguration(7, 'addFutureVoter n4')), 'n2');
 
     expect(leading.last.answers).toEqual([{ outcome: 'done', token: 7, count: 1, index: 3 }]);
@@ -86,7 +85,7 @@ describe('a learner that was added as a future voter', () => {
 });
 
 describe('the promotion of a learner that has caught up waits', () => {
-  test('while another change is in progress (§6)', () => {
+  test('while another change is in progress (§6)', safety, () => {
     const leading = round(settled(members('n1 n2 n3 + n4^'))).step(reconfiguration(7, 'addLearner n5'));
 
     leading.step(answerOf('n4', 2));
@@ -110,7 +109,7 @@ describe('the promotion of a learner that has caught up waits', () => {
     expect([meanwhile, last(leading)]).toEqual([null, joint]);
   });
 
-  test('until an entry of the leader’s own term is committed (thesis §4.1)', () => {
+  test('until an entry of the leader’s own term is committed (thesis §4.1)', safety, () => {
     const leading = leader({ term: 2, log: [1], configuration: members('n1 n2 n3 + n4^') }).saved();
     leading.step(answerOf('n4', 2));
     round(leading, 1).step(answerOf('n4', 2));

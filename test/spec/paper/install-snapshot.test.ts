@@ -123,7 +123,7 @@ describe('the pieces of a snapshot', () => {
     expect(server.step(installSnapshot(mark, 0)).last.pieces).toHaveLength(1);
   });
 
-  test('every piece restarts the election timer (§5.2)', () => {
+  test('every piece restarts the election timer (§5.2)', safety, () => {
     for (const offset of [0, 20]) {
       const server = empty().step(installSnapshot(mark, offset));
 
@@ -238,7 +238,7 @@ describe('a follower that has committed everything that the snapshot covers', ()
     expect(server.server).toMatchObject({ role: 'follower.hearing', leaderId: 'n2' });
   });
 
-  test('restarts its timers, because it heard its leader (§5.2)', () => {
+  test('restarts its timers, because it heard its leader (§5.2)', safety, () => {
     const server = knowing().step(installSnapshot(mark, 0)).step(installSnapshot(mark, 0));
 
     expect(server.server.role).toBe('follower.hearing');

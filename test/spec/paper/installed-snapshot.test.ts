@@ -1,9 +1,8 @@
-// @module-tag safety
-
 import { describe, expect, test } from 'vitest';
 import { appendEntries, entriesSaved, installSnapshot, snapshotMark, snapshotSaved } from './events.ts';
 import { configurationEntry, members } from './members.ts';
 import { answerOf, empty, mark, received } from './received-snapshot.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf, entryOf, follower } from './server-fixture.ts';
 
 describe('a durable snapshot from the leader', () => {
@@ -31,7 +30,14 @@ describe('a durable snapshot from the leader', () => {
     expect(server.server).toMatchObject({ lastApplied: 4, durableIndex: 6 });
   });
 
-  test('replaces a log that has an entry of a later term at its end (§7, Figure 13)', () => {
+  test('loses no entry after its last one, because that may be acknowledged (§7, Figure 13)', safety, () => {
+    const server = received(follower({ term: 1, log: [1, 1, 1, 1, 1, 1] })).step(snapshotSaved(mark));
+
+    expect(server.server.log.at(-1)?.index).toBe(6);
+    expect(server.last.logStarts.filter(({ keepsRest }) => !keepsRest)).toEqual([]);
+  });
+
+  test('replaces a log that has an entry of a later term at its end (§7, Figure 13)', safety, () => {
     const server = follower({ term: 3, log: [1, 1, 1, 2, 2] });
 
     for (const offset of [0, 10, 20]) server.step(installSnapshot(mark, offset, { term: 3 }));
@@ -58,7 +64,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.last.takenSnapshots).toHaveLength(1);
   });
 
-  test('is not confused with another one (Figure 13)', () => {
+  test('is not confused with another one (Figure 13)', safety, () => {
     const server = received(empty()).step(snapshotSaved({ ...mark, bytes: 26 }));
 
     expect(server.last.restored).toEqual([]);
@@ -93,7 +99,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.server.configurations.map(({ index }) => index)).toEqual([3, 5]);
   });
 
-  test('removes a longer log that has another entry at its end (§7, Figure 13)', () => {
+  test('removes a longer log that has another entry at its end (§7, Figure 13)', safety, () => {
     const late = snapshotMark(4, 3);
     const server = follower({ term: 3, log: [1, 1, 1, 1, 1, 1] });
 
@@ -104,13 +110,13 @@ describe('a durable snapshot from the leader', () => {
     expect(server.server).toMatchObject({ log: [], durableIndex: 4, commitIndex: 4 });
   });
 
-  test('removes a shorter log (§7, Figure 13)', () => {
+  test('removes a shorter log (§7, Figure 13)', safety, () => {
     const server = received(follower({ term: 1, log: [1, 1] })).step(snapshotSaved(mark));
 
     expect(server.server).toMatchObject({ log: [], logStart: { index: 4, term: 1 } });
   });
 
-  test('brings its configuration if it replaces the log (§6, §7)', () => {
+  test('brings its configuration if it replaces the log (§6, §7)', safety, () => {
     const joint = snapshotMark(4, 1, 25, members('n1 n2 n3 to n1 n4'));
     const log = [configurationEntry(1, 1, 'n1 n2 n3 n5')];
 
@@ -121,7 +127,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.last.configurations).toEqual([joint.configuration]);
   });
 
-  test('leaves a later configuration of the log in force (§6)', () => {
+  test('leaves a later configuration of the log in force (§6)', safety, () => {
     const log = [...entriesOf([1, 1, 1, 1]), configurationEntry(5, 1, 'n1 n2 n3 n4')];
 
     const server = received(follower({ term: 1, log })).step(snapshotSaved(mark));
@@ -140,7 +146,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.server.snapshot).toEqual(mark);
   });
 
-  test('does not decrease commitIndex (Figure 2)', () => {
+  test('does not decrease commitIndex (Figure 2)', safety, () => {
     const server = follower({ term: 1, log: [1, 1] });
     const entries = entriesOf([1, 1, 1], 2);
     received(server).step(appendEntries({ prevLogIndex: 2, prevLogTerm: 1, entries, leaderCommit: 5 }));
@@ -150,14 +156,14 @@ describe('a durable snapshot from the leader', () => {
     expect(server.server).toMatchObject({ commitIndex: 5, lastApplied: 4, durableIndex: 4 });
   });
 
-  test('is not installed before all pieces have arrived (Figure 13)', () => {
+  test('is not installed before all pieces have arrived (Figure 13)', safety, () => {
     const server = empty().step(installSnapshot(mark, 0)).step(snapshotSaved(mark));
 
     expect(server.last.orders).toEqual([]);
     expect(server.server.lastApplied).toBe(0);
   });
 
-  test('is written before another one begins (Figure 13)', () => {
+  test('is written before another one begins (Figure 13)', safety, () => {
     const server = received(empty()).step(installSnapshot(snapshotMark(6, 1), 0));
 
     expect(server.last.pieces).toEqual([]);
@@ -165,7 +171,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.step(snapshotSaved(mark)).last.restored).toEqual([mark]);
   });
 
-  test('does not make pending writes of the old log durable (§7, thesis §10.2.1)', () => {
+  test('does not make pending writes of the old log durable (§7, thesis §10.2.1)', safety, () => {
     const late = snapshotMark(4, 3);
     const server = follower({ term: 3, log: [1, 1, 1, 1, 1, 1] });
     for (const offset of [0, 10, 20]) server.step(installSnapshot(late, offset, { term: 3 }));
@@ -208,7 +214,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.last.savedEntries.map(({ index }) => index)).toEqual([5]);
   });
 
-  test('makes the server halt if a leader has another entry within it (§5.4)', () => {
+  test('makes the server halt if a leader has another entry within it (§5.4)', safety, () => {
     const server = received(empty()).step(snapshotSaved(mark));
 
     server.step(appendEntries({ term: 3, prevLogIndex: 4, prevLogTerm: 2 }));
@@ -216,7 +222,7 @@ describe('a durable snapshot from the leader', () => {
     expect(server.last.halted).toBe('CommittedEntryContradicted');
   });
 
-  test('makes the server halt if a leader has another last entry for it (§5.4)', () => {
+  test('makes the server halt if a leader has another last entry for it (§5.4)', safety, () => {
     const server = received(empty()).step(snapshotSaved(mark));
 
     server.step(appendEntries({ term: 3, prevLogIndex: 3, prevLogTerm: 1, entries: [entryOf(4, 2)] }));

@@ -1,11 +1,10 @@
-// @module-tag safety
-
 /** How long a leader can be sure that it leads, and which requests for an election respect that. */
 
 import { describe, expect, test } from 'vitest';
 import { leadershipEndMs, roundIsConfirmed } from '../../../spec/rules/leadership.ts';
 import type { LeaseRound } from '../../../spec/state.ts';
 import { accepted, appendEntries, reconfiguration, transferTo } from './events.ts';
+import { safety } from './safety-tag.ts';
 import {
   candidate,
   follower,
@@ -66,7 +65,7 @@ describe('a heartbeat that renews the lease (thesis §6.4.1)', () => {
 });
 
 describe('a leader is sure to lead (thesis §6.4.1)', () => {
-  test('when a majority has answered a round, and not before', () => {
+  test('when a majority has answered a round, and not before', safety, () => {
     const server = leading({ voters: ['n1', 'n2', 'n3', 'n4', 'n5'] }).step(renewal(1000));
     const round = roundOf(server, 1000);
 
@@ -76,13 +75,13 @@ describe('a leader is sure to lead (thesis §6.4.1)', () => {
     expect([afterOne, afterTwo]).toEqual([false, true]);
   });
 
-  test('from the start of that round, for an election timeout less the error of two clocks', () => {
+  test('from the start of that round, for an election timeout less the error of two clocks', safety, () => {
     const server = leading().step(renewal(1000));
 
     expect(leadershipEndMs(server.server, roundOf(server, 1000))).toBe(1080);
   });
 
-  test('no longer when it has told another server to take over (thesis §3.10)', () => {
+  test('no longer when it has told another server to take over (thesis §3.10)', safety, () => {
     const server = leading().step(renewal(1000)).step(answered(1));
 
     server.step(transferTo('n2'));
@@ -91,7 +90,7 @@ describe('a leader is sure to lead (thesis §6.4.1)', () => {
     expect(leadershipEndMs(server.server, roundOf(server, 1000))).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  test('no longer when another server leads, nor in a later term because of an earlier round', () => {
+  test('no longer when another server leads, nor in a later term because of an earlier round', safety, () => {
     const server = leading().step(renewal(1000));
     const round = roundOf(server, 1000);
 

@@ -1,5 +1,3 @@
-// @module-tag safety
-
 /** The responses and the state of a follower that has promised to elect no other leader. */
 
 import { describe, expect, test } from 'vitest';
@@ -14,6 +12,7 @@ import {
   requestVoteResponse,
   snapshotAnswer,
 } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { follower } from './server-fixture.ts';
 
 const leaseLimits = { minimumElectionTimeoutMs: 120, clockDrift: 0.2 };
@@ -39,6 +38,7 @@ const others: readonly ServerMessage[] = [
 describe('a follower that has promised to elect no other leader', () => {
   test.each([...answers(1), ...answers(2), ...others])(
     'keeps its vote and its leader after a response without a newer term: $type (§5.2)',
+    safety,
     (answer) => {
       const server = promising();
       const before = copyServerState(server.server);
@@ -69,7 +69,7 @@ describe('a follower that has promised to elect no other leader', () => {
   test.each([
     ['has lost this term already', 2],
     ['wants the next one', 3],
-  ])('refuses a server that %s once, without extending the promise (thesis §6.4.1)', (_who, term) => {
+  ])('refuses a server that %s once, without extending the promise (thesis §6.4.1)', safety, (_who, term) => {
     const server = promising().step(requestVote({ from: 'n3', term, lastLogIndex: 9, lastLogTerm: 1 }));
 
     expect(server.last.sent).toMatchObject([{ to: 'n3', message: { term: 2, voteGranted: false } }]);
@@ -77,7 +77,7 @@ describe('a follower that has promised to elect no other leader', () => {
     expect([...server.last.started, ...server.last.cancelled]).toEqual([]);
   });
 
-  test('may have made the promise in term 1 (thesis §6.4.1)', () => {
+  test('may have made the promise in term 1 (thesis §6.4.1)', safety, () => {
     const roles = [0, 1].map((term) => follower({ leaseLimits, term }).server.role);
 
     expect(roles).toEqual(['follower.silent', 'follower.hearing']);
@@ -94,10 +94,14 @@ describe('a follower that has promised to elect no other leader', () => {
     expect(server.last.to('n3')).toMatchObject([{ term: 3, voteGranted: true }]);
   });
 
-  test('ignores an operator’s request for an election, without extending the promise (thesis §6.4.1)', () => {
-    const server = promising().step({ type: 'ElectionRequested' });
+  test(
+    'ignores an operator’s request for an election, without extending the promise (thesis §6.4.1)',
+    safety,
+    () => {
+      const server = promising().step({ type: 'ElectionRequested' });
 
-    expect([server.server.role, server.last.orders]).toEqual(['follower.hearing', []]);
-    expect([...server.last.started, ...server.last.cancelled]).toEqual([]);
-  });
+      expect([server.server.role, server.last.orders]).toEqual(['follower.hearing', []]);
+      expect([...server.last.started, ...server.last.cancelled]).toEqual([]);
+    },
+  );
 });

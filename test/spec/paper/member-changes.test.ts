@@ -1,5 +1,3 @@
-// @module-tag safety
-
 import { describe, expect, test } from 'vitest';
 import type { MemberChange } from '../../../spec/events.ts';
 import {
@@ -12,6 +10,7 @@ import { becomesVoter, countsAsLearner, isJoint, membersOf, votes } from '../../
 import type { Configuration, NodeId } from '../../../spec/vocabulary.ts';
 import { reconfiguration } from './events.ts';
 import { members } from './members.ts';
+import { safety } from './safety-tag.ts';
 
 const changesOf = (...texts: string[]): readonly MemberChange[] => reconfiguration(1, ...texts).changes;
 const changed = (from: string, ...texts: string[]) =>
@@ -24,7 +23,7 @@ describe('a change of members', () => {
     ['addVoter n4', 'n1 n2 n3 n4'],
     ['remove n3', 'n1 n2'],
     ['remove n1', 'n2 n3'],
-  ])('%s makes of three voters: %s (§6, thesis §4.2)', (change, expected) => {
+  ])('%s makes of three voters: %s (§6, thesis §4.2)', safety, (change, expected) => {
     expect(changed('n1 n2 n3', change)).toEqual(members(expected));
   });
 
@@ -112,15 +111,23 @@ describe('a change of members', () => {
     expect(changed('n1 n2', 'addVoter n3', 'addVoter n3')).toBeNull();
   });
 
-  test('needs two steps to turn a voter into a learner, because a joint configuration cannot list it as both (§6)', () => {
-    expect(changed('n1 n2 n3', 'remove n3', 'addLearner n3')).toBeNull();
-  });
+  test(
+    'needs two steps to turn a voter into a learner, because a joint configuration cannot list it as both (§6)',
+    safety,
+    () => {
+      expect(changed('n1 n2 n3', 'remove n3', 'addLearner n3')).toBeNull();
+    },
+  );
 
-  test('needs two steps to remove a server and add it again, because its progress no longer counts (§6)', () => {
-    expect(changed('n1 n2 n3', 'remove n3', 'addVoter n3')).toBeNull();
-    expect(changed('n1 n2 + n3', 'remove n3', 'addLearner n3')).toBeNull();
-    expect(changed('n1 n2', 'addVoter n3', 'remove n3', 'addLearner n3')).toEqual(members('n1 n2 + n3'));
-  });
+  test(
+    'needs two steps to remove a server and add it again, because its progress no longer counts (§6)',
+    safety,
+    () => {
+      expect(changed('n1 n2 n3', 'remove n3', 'addVoter n3')).toBeNull();
+      expect(changed('n1 n2 + n3', 'remove n3', 'addLearner n3')).toBeNull();
+      expect(changed('n1 n2', 'addVoter n3', 'remove n3', 'addLearner n3')).toEqual(members('n1 n2 + n3'));
+    },
+  );
 
   test('allows at most 64 members (thesis §4.1)', () => {
     const names = Array.from({ length: 64 }, (_, place) => `m${place}`);
@@ -133,19 +140,19 @@ describe('a change of members', () => {
 describe('C-old,new', () => {
   const joint = jointConfiguration(members('n1 n2 n3'), members('n2 n4 + n5'));
 
-  test('has the members of both configurations, with their addresses (§6)', () => {
+  test('has the members of both configurations, with their addresses (§6)', safety, () => {
     expect(joint).toEqual(members('n1 n2 n3 to n2 n4 + n5'));
     expect([isJoint(joint), isJoint(members('n1'))]).toEqual([true, false]);
   });
 
-  test('has a vote for each voter of either configuration, and for no learner (§6)', () => {
+  test('has a vote for each voter of either configuration, and for no learner (§6)', safety, () => {
     const voting = ['n1', 'n2', 'n3', 'n4', 'n5', 'n9'].filter((id) => votes(joint, id as NodeId));
 
     expect(voting).toEqual(['n1', 'n2', 'n3', 'n4']);
     expect(membersOf(joint)).toHaveLength(5);
   });
 
-  test('ends in C-new with its voters, learners and their addresses only (§6)', () => {
+  test('ends in C-new with its voters, learners and their addresses only (§6)', safety, () => {
     expect(configurationAfterJoint(joint)).toEqual(members('n2 n4 + n5'));
     expect(configurationAfterJoint(members('n1 to n1 n2 + n3 n4^'))).toEqual(members('n1 n2 + n3 n4^'));
   });
@@ -159,7 +166,7 @@ describe('C-old,new', () => {
     expect(jointConfiguration(members('n1 n2'), next).addresses[0]?.address).toBe('new:1');
   });
 
-  test('is needed exactly if the voters change (§6)', () => {
+  test('is needed exactly if the voters change (§6)', safety, () => {
     expect(sameVoters(members('n1 n2'), members('n1 n2 + n3'))).toBe(true);
     expect(sameVoters(members('n1 n2'), members('n1 n3'))).toBe(false);
     expect(sameVoters(members('n1 n2'), members('n1 n2 n3'))).toBe(false);

@@ -1,11 +1,10 @@
-// @module-tag safety
-
 /** A leader without whose vote no other server can be elected. */
 
 import { describe, expect, test } from 'vitest';
 import { cannotBeReplaced, leadershipEndMs } from '../../../spec/rules/leadership.ts';
 import { accepted, reconfiguration } from './events.ts';
 import { members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { leader, type ServerUnderTest } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -19,7 +18,7 @@ describe('a leader without whose vote no other server can be elected (§5.2, the
     expect(endOf(settled(members(configuration), { leaseLimits }))).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('has a time limit when the others can elect a leader (§6)', () => {
+  test('has a time limit when the others can elect a leader (§6)', safety, () => {
     const leading = settled(members('n1'), { leaseLimits });
 
     leading.step(reconfiguration(1, 'addVoter n2', 'addVoter n3')).saved();
@@ -29,7 +28,7 @@ describe('a leader without whose vote no other server can be elected (§5.2, the
     expect([during, endOf(leading)]).toEqual([Number.POSITIVE_INFINITY, 1080]);
   });
 
-  test('has a time limit until the removal of the others is committed (§6)', () => {
+  test('has a time limit until the removal of the others is committed (§6)', safety, () => {
     const leading = settled(members('n1 n2 n3'), { leaseLimits });
 
     leading.step(reconfiguration(1, 'remove n2', 'remove n3'));
@@ -39,7 +38,7 @@ describe('a leader without whose vote no other server can be elected (§5.2, the
     expect([before, endOf(leading)]).toEqual([1080, Number.POSITIVE_INFINITY]);
   });
 
-  test('may be replaced before an entry of its own term is committed (§6)', () => {
+  test('may be replaced before an entry of its own term is committed (§6)', safety, () => {
     const leading = leader({ term: 2, log: [1], voters: ['n1', 'n2'] }).saved();
 
     const before = cannotBeReplaced(leading.server);

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { copyServerState } from '../../../spec/state.ts';
 import { appendEntries, preVote, preVoteResponse, requestVote } from './events.ts';
-import { safety } from './safety-tag.ts';
 import { candidate, follower, leader, preCandidate, type ServerUnderTest } from './server-fixture.ts';
 
 const up = { lastLogIndex: 9, lastLogTerm: 2 };
@@ -224,7 +223,7 @@ test('a returning server that is refused does not raise the term of the others (
   expect(asking.server.currentTerm).toBe(3);
 });
 
-test('servers that hear a leader still vote in a requested election (thesis §4.2.3)', safety, () => {
+test('servers that hear a leader still vote in a requested election (thesis §4.2.3)', () => {
   const hearing = follower({ term: 3 }).step(appendEntries({ term: 3 }));
 
   hearing.step(requestVote({ from: 'n3', term: 4, mayDisruptLeader: true }));

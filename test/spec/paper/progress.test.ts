@@ -14,7 +14,6 @@ import {
   snapshotAnswer,
   snapshotMark,
 } from './events.ts';
-import { safety } from './safety-tag.ts';
 import { candidate, follower, leader, preCandidate } from './server-fixture.ts';
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -97,7 +96,7 @@ test.each([
   preVoteResponse({ term: 9, voteGranted: false }),
   requestVoteResponse({ term: 9, voteGranted: false }),
   rejected({ term: 9, conflictIndex: 1 }),
-])('a newer term is written once, without other effects: $type (§5.1)', safety, (message) => {
+])('a newer term is written once, without other effects: $type (§5.1)', (message) => {
   const server = follower({ term: 3 }).step(message);
 
   expect(server.last.orders).toEqual(['saveTermAndVote']);
@@ -107,7 +106,7 @@ test.each([
 test.each([
   [requestVote({ from: 'n3', term: 9 }), ['saveTermAndVote', 'saveTermAndVote', 'send']],
   [appendEntries({ from: 'n3', term: 9 }), ['saveTermAndVote', 'send']],
-])('a newer term is written once, before the message is processed (§5.1)', safety, (message, orders) => {
+])('a newer term is written once, before the message is processed (§5.1)', (message, orders) => {
   const server = follower({ term: 3 }).step(message);
 
   expect(server.last.orders).toEqual(orders);
@@ -131,7 +130,7 @@ test.each([
   }
 });
 
-test('a pre-candidate that grants its vote responds once, after the vote is written (§5.2)', safety, () => {
+test('a pre-candidate that grants its vote responds once, after the vote is written (§5.2)', () => {
   const asking = preCandidate({ term: 3 });
 
   asking.step(requestVote({ from: 'n3', term: 3 }));

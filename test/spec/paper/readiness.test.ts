@@ -12,7 +12,6 @@ import {
   timeoutNow,
   transferTo,
 } from './events.ts';
-import { safety } from './safety-tag.ts';
 import {
   candidate,
   follower,
@@ -57,21 +56,17 @@ describe('a follower that is behind', () => {
     expect(server.last.to('n3')).toMatchObject([{ voteGranted: true }]);
   });
 
-  test(
-    'never reports that it is ready between its start and the end of the replay (thesis §4.2.1)',
-    safety,
-    () => {
-      const server = restarted();
-      const responses = [...server.last.to('n2')];
+  test('never reports that it is ready between its start and the end of the replay (thesis §4.2.1)', () => {
+    const server = restarted();
+    const responses = [...server.last.to('n2')];
 
-      responses.push(...server.step(entriesApplied(1)).step(fellBehind).step(heartbeat).last.to('n2'));
-      responses.push(...server.step(entriesApplied(3)).step(caughtUp).step(heartbeat).last.to('n2'));
+    responses.push(...server.step(entriesApplied(1)).step(fellBehind).step(heartbeat).last.to('n2'));
+    responses.push(...server.step(entriesApplied(3)).step(caughtUp).step(heartbeat).last.to('n2'));
 
-      expect(responses).toMatchObject(
-        ['starting', 'behind', 'ready'].map((readiness) => ({ success: true, matchIndex: 3, readiness })),
-      );
-    },
-  );
+    expect(responses).toMatchObject(
+      ['starting', 'behind', 'ready'].map((readiness) => ({ success: true, matchIndex: 3, readiness })),
+    );
+  });
 });
 
 test.each([
@@ -99,7 +94,6 @@ describe('a leader', () => {
 
   test.each(['starting', 'behind'])(
     'counts no round of a follower that is %s (thesis §4.2.1)',
-    safety,
     (readiness) => {
       const leading = settled(readiness);
       expect(caughtUpOf(leading)).toEqual(['n3']);
@@ -110,21 +104,17 @@ describe('a leader', () => {
     },
   );
 
-  test('stops counting a follower as caught up as soon as it is behind (thesis §4.2.1)', safety, () => {
+  test('stops counting a follower as caught up as soon as it is behind (thesis §4.2.1)', () => {
     expect(caughtUpOf(respond(settled('ready'), 'behind'))).toEqual(['n3']);
   });
 
-  test(
-    'takes a follower of an earlier release, which reports nothing, as ready (thesis §4.2.1)',
-    safety,
-    () => {
-      const { readiness: _, ...response } = accepted({ matchIndex: 1 });
+  test('takes a follower of an earlier release, which reports nothing, as ready (thesis §4.2.1)', () => {
+    const { readiness: _, ...response } = accepted({ matchIndex: 1 });
 
-      const leading = settled('ready').step(response);
+    const leading = settled('ready').step(response);
 
-      expect(caughtUpOf(leading.timeout('minimumElectionTimeout'))).toEqual(['n2']);
-    },
-  );
+    expect(caughtUpOf(leading.timeout('minimumElectionTimeout'))).toEqual(['n2']);
+  });
 
   test('chooses a target that is not behind, even before any round has ended (thesis §3.10)', () => {
     const leading = respond(leader().saved(), 'behind').step(transferTo(null));

@@ -1,8 +1,7 @@
-// @module-tag safety
-
 import { expect, test } from 'vitest';
 import type { ClientRead } from '../../../spec/events.ts';
 import { accepted, appendEntries, proposal, rejected, requestVote, requestVoteResponse } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { candidate, follower, leader, preCandidate, type ServerUnderTest } from './server-fixture.ts';
 
 const five = { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
@@ -36,7 +35,7 @@ test('a leader answers a read when a majority has answered a later heartbeat (th
   expect(leading.last.answers).toMatchObject([readable(7)]);
 });
 
-test('an answer to an earlier heartbeat does not confirm a read (thesis §6.4)', () => {
+test('an answer to an earlier heartbeat does not confirm a read (thesis §6.4)', safety, () => {
   const leading = settledLeader().step(read(7));
 
   leading.step(accepted({ term: 2, matchIndex: 2, readRound: 0 }));
@@ -44,7 +43,7 @@ test('an answer to an earlier heartbeat does not confirm a read (thesis §6.4)',
   expect(leading.last.answers).toEqual([]);
 });
 
-test('repeated answers of one follower are not a majority (thesis §6.4)', () => {
+test('repeated answers of one follower are not a majority (thesis §6.4)', safety, () => {
   const leading = leader({ ...five, term: 2 })
     .saved()
     .step(accepted({ from: 'n2', term: 2, matchIndex: 1 }))
@@ -79,7 +78,7 @@ test('a rejection without new information also confirms the leader (thesis §6.4
 test.each([
   ['of an older term', { term: 1 }],
   ['of an unknown server', { term: 2, from: 'n9' }],
-])('an answer %s confirms no read (thesis §6.4)', (_whose, fields) => {
+])('an answer %s confirms no read (thesis §6.4)', safety, (_whose, fields) => {
   const leading = settledLeader().step(read(7));
 
   leading.step(accepted({ ...fields, readRound: 1 }));
@@ -87,34 +86,42 @@ test.each([
   expect(leading.last.answers).toEqual([]);
 });
 
-test('a leader answers no read before the noop of its term is committed and applied (thesis §6.4)', () => {
-  const leading = leader({ term: 2, log: [1] })
-    .saved()
-    .step(read(7));
+test(
+  'a leader answers no read before the noop of its term is committed and applied (thesis §6.4)',
+  safety,
+  () => {
+    const leading = leader({ term: 2, log: [1] })
+      .saved()
+      .step(read(7));
 
-  leading.step(accepted({ term: 2, matchIndex: 0, readRound: 1 }));
-  const early = leading.last.answers;
-  leading.step(accepted({ term: 2, matchIndex: 2, readRound: 1 }));
+    leading.step(accepted({ term: 2, matchIndex: 0, readRound: 1 }));
+    const early = leading.last.answers;
+    leading.step(accepted({ term: 2, matchIndex: 2, readRound: 1 }));
 
-  expect(early).toEqual([]);
-  expect(leading.last.orders).toEqual(['apply', 'answer']);
-  expect(leading.last.answers).toMatchObject([readable(7)]);
-});
+    expect(early).toEqual([]);
+    expect(leading.last.orders).toEqual(['apply', 'answer']);
+    expect(leading.last.answers).toMatchObject([readable(7)]);
+  },
+);
 
-test('an answered read has the index that it must see, so another server can answer the query (thesis §6.4)', () => {
-  const beforeNoop = leader({ term: 2, log: [1] })
-    .saved()
-    .step(read(7))
-    .step(accepted({ term: 2, matchIndex: 2, readRound: 1 }));
-  const leading = settledLeader().step(read(8)).step(proposal(1, 1)).saved();
+test(
+  'an answered read has the index that it must see, so another server can answer the query (thesis §6.4)',
+  safety,
+  () => {
+    const beforeNoop = leader({ term: 2, log: [1] })
+      .saved()
+      .step(read(7))
+      .step(accepted({ term: 2, matchIndex: 2, readRound: 1 }));
+    const leading = settledLeader().step(read(8)).step(proposal(1, 1)).saved();
 
-  leading.step(accepted({ term: 2, matchIndex: 3, readRound: 1 }));
+    leading.step(accepted({ term: 2, matchIndex: 3, readRound: 1 }));
 
-  expect(beforeNoop.last.answers).toEqual([{ outcome: 'readable', token: 7, count: 1, index: 2 }]);
-  const answered = leading.last.answers.find(({ token }) => token === 8);
-  expect(answered).toEqual({ outcome: 'readable', token: 8, count: 1, index: 2 });
-  expect(leading.server.lastApplied).toBe(3);
-});
+    expect(beforeNoop.last.answers).toEqual([{ outcome: 'readable', token: 7, count: 1, index: 2 }]);
+    const answered = leading.last.answers.find(({ token }) => token === 8);
+    expect(answered).toEqual({ outcome: 'readable', token: 8, count: 1, index: 2 });
+    expect(leading.server.lastApplied).toBe(3);
+  },
+);
 
 test('a confirmed read that waits for the disks starts no further round (thesis §6.4)', () => {
   const leading = leader({ term: 2, log: [1] })
@@ -127,21 +134,25 @@ test('a confirmed read that waits for the disks starts no further round (thesis 
   expect(leading.server.readRound).toBe(1);
 });
 
-test('a read waits until all entries that were committed at its arrival are applied (thesis §6.4)', () => {
-  const leading = settledLeader().step(proposal(1, 1));
-  leading.step(accepted({ term: 2, from: 'n2', matchIndex: 3 }));
-  leading.step(accepted({ term: 2, from: 'n3', matchIndex: 3 }));
-  const { commitIndex, lastApplied } = leading.server;
-  leading.step(read(7));
-  leading.step(accepted({ term: 2, matchIndex: 3, readRound: 1 }));
-  const early = leading.last.answers;
+test(
+  'a read waits until all entries that were committed at its arrival are applied (thesis §6.4)',
+  safety,
+  () => {
+    const leading = settledLeader().step(proposal(1, 1));
+    leading.step(accepted({ term: 2, from: 'n2', matchIndex: 3 }));
+    leading.step(accepted({ term: 2, from: 'n3', matchIndex: 3 }));
+    const { commitIndex, lastApplied } = leading.server;
+    leading.step(read(7));
+    leading.step(accepted({ term: 2, matchIndex: 3, readRound: 1 }));
+    const early = leading.last.answers;
 
-  leading.saved();
+    leading.saved();
 
-  expect([commitIndex, lastApplied]).toEqual([3, 2]);
-  expect(early).toEqual([]);
-  expect(leading.last.answers.at(-1)).toMatchObject(readable(7));
-});
+    expect([commitIndex, lastApplied]).toEqual([3, 2]);
+    expect(early).toEqual([]);
+    expect(leading.last.answers.at(-1)).toMatchObject(readable(7));
+  },
+);
 
 test('reads that arrive during a round share the next one (thesis §6.4)', () => {
   const leading = settledLeader().step(read(7)).step(read(8)).step(read(9, 2));
@@ -198,7 +209,7 @@ test('a single server answers reads without others, after its disk has written (
   expect(alone.last.answers).toMatchObject([readable(7)]);
 });
 
-test('a leader that loses leadership refuses its pending reads (thesis §6.4)', () => {
+test('a leader that loses leadership refuses its pending reads (thesis §6.4)', safety, () => {
   const leading = settledLeader().step(read(7)).step(read(8, 2));
 
   leading.step(appendEntries({ term: 3 }));
@@ -210,7 +221,7 @@ test('a leader that loses leadership refuses its pending reads (thesis §6.4)', 
   expect(leading.server).toMatchObject({ pendingReads: [], readRound: 0 });
 });
 
-test('rounds of one term confirm no read of a later one (thesis §6.4)', () => {
+test('rounds of one term confirm no read of a later one (thesis §6.4)', safety, () => {
   const again = settledLeader()
     .step(read(7))
     .step(requestVote({ from: 'n3', term: 3, mayDisruptLeader: true, lastLogIndex: 9, lastLogTerm: 2 }))
@@ -254,16 +265,20 @@ test('a follower copies the round into every response (thesis §6.4)', () => {
   expect(rounds).toMatchObject([[{ readRound: 4 }], [{ readRound: 5 }]]);
 });
 
-test('a late heartbeat from an earlier term of the same leader confirms no read (thesis §6.4)', () => {
-  const late = appendEntries({ from: 'n1', term: 2, readRound: 1 });
-  const answers = follower({ id: 'n2', term: 4 }).step(late).last.to('n1');
-  const again = leader({ term: 4, log: [1, 2] })
-    .saved()
-    .step(accepted({ from: 'n3', term: 4, matchIndex: 3 }));
+test(
+  'a late heartbeat from an earlier term of the same leader confirms no read (thesis §6.4)',
+  safety,
+  () => {
+    const late = appendEntries({ from: 'n1', term: 2, readRound: 1 });
+    const answers = follower({ id: 'n2', term: 4 }).step(late).last.to('n1');
+    const again = leader({ term: 4, log: [1, 2] })
+      .saved()
+      .step(accepted({ from: 'n3', term: 4, matchIndex: 3 }));
 
-  for (const answer of answers) again.step(answer);
-  again.step(read(8));
+    for (const answer of answers) again.step(answer);
+    again.step(read(8));
 
-  expect(answers).toHaveLength(1);
-  expect(again.last.answers).toEqual([]);
-});
+    expect(answers).toHaveLength(1);
+    expect(again.last.answers).toEqual([]);
+  },
+);

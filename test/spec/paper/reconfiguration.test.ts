@@ -1,9 +1,8 @@
-// @module-tag safety
-
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { accepted, appendEntries, proposal, reconfiguration, requestVoteResponse } from './events.ts';
 import { configurationEntry, members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { entryOf, follower, leader, type ServerUnderTest } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -14,18 +13,22 @@ const refusal = [{ outcome: 'refused', token: 7, count: 1 }];
 const lastConfiguration = ({ server }: ServerUnderTest) => server.log.at(-1)?.configuration;
 
 describe('a change of voters', () => {
-  test('begins with C-old,new, which takes effect at once and is sent to the members of both (§6)', () => {
-    const leading = settled().step(reconfiguration(7, 'addVoter n4', 'remove n3'));
+  test(
+    'begins with C-old,new, which takes effect at once and is sent to the members of both (§6)',
+    safety,
+    () => {
+      const leading = settled().step(reconfiguration(7, 'addVoter n4', 'remove n3'));
 
-    expect(lastConfiguration(leading)).toEqual(members('n1 n2 n3 to n1 n2 n4'));
-    expect(leading.server.configuration).toEqual(lastConfiguration(leading));
-    expect(leading.last.configurations).toEqual([lastConfiguration(leading)]);
-    expect([...leading.server.followers.keys()]).toEqual(['n2', 'n3', 'n4']);
-    expect(leading.last.to('n3')).toMatchObject([{ entries: [{ index: 3, kind: 'configuration' }] }]);
-    expect(leading.last.to('n4')).toMatchObject([{ type: 'AppendEntriesRequest' }]);
-  });
+      expect(lastConfiguration(leading)).toEqual(members('n1 n2 n3 to n1 n2 n4'));
+      expect(leading.server.configuration).toEqual(lastConfiguration(leading));
+      expect(leading.last.configurations).toEqual([lastConfiguration(leading)]);
+      expect([...leading.server.followers.keys()]).toEqual(['n2', 'n3', 'n4']);
+      expect(leading.last.to('n3')).toMatchObject([{ entries: [{ index: 3, kind: 'configuration' }] }]);
+      expect(leading.last.to('n4')).toMatchObject([{ type: 'AppendEntriesRequest' }]);
+    },
+  );
 
-  test('continues with C-new when majorities of both have committed C-old,new (§6)', () => {
+  test('continues with C-new when majorities of both have committed C-old,new (§6)', safety, () => {
     const leading = settled().step(reconfiguration(7, 'addVoter n4', 'addVoter n5'));
     everywhere(leading, 'n2');
     const byOldOnly = lastConfiguration(leading);
@@ -47,7 +50,7 @@ describe('a change of voters', () => {
     expect([both, lastConfiguration(alone)]).toEqual([members('n1 to n1 n2'), members('n1 n2')]);
   });
 
-  test('is answered once, when C-new is committed and applied (§6)', () => {
+  test('is answered once, when C-new is committed and applied (§6)', safety, () => {
     const leading = settled().step(reconfiguration(7, 'addVoter n4'));
     everywhere(leading, 'n2', 'n4');
     const early = answers(leading);
@@ -91,7 +94,7 @@ describe('a change of voters', () => {
     expect(lastConfiguration(leading)).toEqual(members('n1 n2 n4'));
   });
 
-  test('is answered as unknown if the leader loses leadership (§6)', () => {
+  test('is answered as unknown if the leader loses leadership (§6)', safety, () => {
     const leading = settled().step(reconfiguration(7, 'addVoter n4'));
 
     leading.step(requestVoteResponse({ term: 3, voteGranted: false }));
@@ -130,7 +133,7 @@ describe('a change is refused', () => {
     expect(answers(server)).toMatchObject([{ outcome: 'refused', leaderId: 'n2', count: 1 }]);
   });
 
-  test('while another one is not committed (§6)', () => {
+  test('while another one is not committed (§6)', safety, () => {
     const leading = settled()
       .step(reconfiguration(1, 'addLearner n4'))
       .step(reconfiguration(7, 'addLearner n5'));
@@ -139,7 +142,7 @@ describe('a change is refused', () => {
     expect(leading.server.log).toHaveLength(3);
   });
 
-  test('while C-old,new is in force, and until C-new is committed (§6)', () => {
+  test('while C-old,new is in force, and until C-new is committed (§6)', safety, () => {
     const leading = settled().step(reconfiguration(1, 'addVoter n4'));
 
     expect(answers(leading.step(request))).toEqual(refusal);
@@ -158,7 +161,7 @@ describe('a change is refused', () => {
     expect(answers(leading.saved())).toEqual([{ outcome: 'done', token: 1, count: 1, index: 3 }]);
   });
 
-  test('until the leader has committed an entry of its own term (thesis §4.1)', () => {
+  test('until the leader has committed an entry of its own term (thesis §4.1)', safety, () => {
     const leading = leader({ term: 2, log: [1] }).saved();
 
     expect(answers(leading.step(request))).toEqual(refusal);

@@ -12,7 +12,6 @@ import {
   transferTo,
 } from './events.ts';
 import { everyRole, timersOf, whoDoesNotLead } from './every-role.ts';
-import { safety } from './safety-tag.ts';
 import { follower, leader, type ServerUnderTest } from './server-fixture.ts';
 import { settled } from './settled-leader.ts';
 
@@ -115,7 +114,7 @@ test.each(everyRole)(
   },
 );
 
-test('a newer term in a response to a piece is written once, without other effects (§5.1)', safety, () => {
+test('a newer term in a response to a piece is written once, without other effects (§5.1)', () => {
   const server: ServerUnderTest = follower({ term: 3 }).step(snapshotAnswer({ term: 9, session: 1 }));
 
   expect(server.last.orders).toEqual(['saveTermAndVote']);

@@ -1,8 +1,7 @@
-// @module-tag safety
-
 import { describe, expect, test } from 'vitest';
 import { accepted, preVoteResponse, reconfiguration, requestVoteResponse } from './events.ts';
 import { configurationEntry, members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { entryOf, follower, type ServerUnderTest } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -16,11 +15,11 @@ describe('a server that is removed and added again', () => {
     return everywhere(leading.step(reconfiguration(2, 'addLearner n3')), 'n2');
   }
 
-  test('starts without any progress (§6)', () => {
+  test('starts without any progress (§6)', safety, () => {
     expect(readded().progress('n3')?.matchIndex).toBe(0);
   });
 
-  test('loses its earlier acknowledgements, because its disk may be another one (§6)', () => {
+  test('loses its earlier acknowledgements, because its disk may be another one (§6)', safety, () => {
     const before = settled().sessionWith('n3');
     const leading = readded();
 
@@ -44,7 +43,7 @@ describe('a server that is removed and added again', () => {
     expect(leading.last.orders).toEqual([]);
   });
 
-  test('has its session in every message, and each session of a term is different (§6)', () => {
+  test('has its session in every message, and each session of a term is different (§6)', safety, () => {
     const leading = readded();
     leading.timeout('heartbeatInterval');
 
@@ -58,7 +57,7 @@ describe('a server that is removed and added again', () => {
 describe('a removed leader', () => {
   const leaving = () => everywhere(settled().step(reconfiguration(7, 'remove n1')), 'n2', 'n3');
 
-  test('leads until C-new is committed, without counting itself (§6, thesis §4.2.2)', () => {
+  test('leads until C-new is committed, without counting itself (§6, thesis §4.2.2)', safety, () => {
     const leading = leaving().saved();
     const role = leading.server.role;
     leading.step(accepted({ from: 'n2', term: 2, matchIndex: 4 }));

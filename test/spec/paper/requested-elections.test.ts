@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import { appendEntries, timeoutNow } from './events.ts';
 import { members } from './members.ts';
-import { safety } from './safety-tag.ts';
 import { candidate, follower, type Given, leader, preCandidate } from './server-fixture.ts';
 
 const leaseLimits = { minimumElectionTimeoutMs: 120, clockDrift: 0.2 };
@@ -31,7 +30,6 @@ describe.each(cases)('a server that an operator asks to start an election, %s', 
     ['no member', members('n2 n3')],
   ])(
     'does not start it if it is %s, because its own vote would not count (§6, thesis §4.2.1)',
-    safety,
     (_what, configuration) => {
       const server = silent({ ...given, configuration }).step(asked);
 
@@ -97,7 +95,7 @@ describe('a server that receives TimeoutNow from a leader of a newer term', () =
     },
   );
 
-  test('becomes a follower if it is not a voter (§5.1, thesis §4.2.1)', safety, () => {
+  test('becomes a follower if it is not a voter (§5.1, thesis §4.2.1)', () => {
     const server = follower({ term: 2, log: [1], configuration: members('n2 n3 + n1') });
 
     server.step(timeoutNow({ term: 5, lastLogIndex: 1 }));

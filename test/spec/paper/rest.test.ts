@@ -5,7 +5,6 @@ import { followerMayRest, isDroppedAtRest, leaderMayRest, type RestPoint } from 
 import type { NodeId } from '../../../spec/vocabulary.ts';
 import { accepted, appendEntries, preVote, proposal, transferTo } from './events.ts';
 import { members } from './members.ts';
-import { safety } from './safety-tag.ts';
 import { follower, type Given } from './server-fixture.ts';
 import { everywhere, settled } from './settled-leader.ts';
 
@@ -39,7 +38,7 @@ describe('a leader', () => {
   test.each([
     ['counts as caught up', 'n4', true],
     ['is promoted, if it is a future voter', 'n4^', false],
-  ])('does not rest until a connected learner %s (thesis §4.2.1)', safety, (_, learner, restsAfterRound) => {
+  ])('does not rest until a connected learner %s (thesis §4.2.1)', (_, learner, restsAfterRound) => {
     const leading = settled(members(`n1 n2 n3 + ${learner}`));
     const mayRest = () => leaderMayRest(leading.server, ids('n2', 'n3', 'n4'));
     expect([mayRest(), leaderMayRest(leading.server, ids('n2', 'n3'))]).toEqual([false, true]);

@@ -1,7 +1,6 @@
-// @module-tag safety
-
 import { expect, test } from 'vitest';
 import { accepted, rejected } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { leader } from './server-fixture.ts';
 
 test('a rejection of an older term changes no nextIndex (§5.1)', () => {
@@ -14,7 +13,7 @@ test('a rejection of an older term changes no nextIndex (§5.1)', () => {
   expect(leading.last.orders).toEqual([]);
 });
 
-test('a rejection of a newer term ends leadership (§5.1)', () => {
+test('a rejection of a newer term ends leadership (§5.1)', safety, () => {
   const leading = leader({ term: 5, log: [1, 1] });
 
   leading.step(rejected({ term: 6, prevLogIndex: 2, conflictIndex: 1 }));
@@ -31,7 +30,7 @@ test('an answer with more progress than expected is processed before more is sen
   expect(leading.last.to('n2')).toMatchObject([{ prevLogIndex: 3, entries: [{ index: 4 }] }]);
 });
 
-test('a success of an older term counts no copy (§5.1)', () => {
+test('a success of an older term counts no copy (§5.1)', safety, () => {
   const leading = leader({ term: 5, log: [1, 1] });
 
   leading.step(accepted({ term: 4, prevLogIndex: 0, matchIndex: 2 }));
@@ -39,7 +38,7 @@ test('a success of an older term counts no copy (§5.1)', () => {
   expect(leading.progress('n2')?.matchIndex).toBe(0);
 });
 
-test('a success of a newer term ends leadership (§5.1)', () => {
+test('a success of a newer term ends leadership (§5.1)', safety, () => {
   const leading = leader({ term: 5, log: [1, 1] });
 
   leading.step(accepted({ term: 6, prevLogIndex: 0, matchIndex: 2 }));

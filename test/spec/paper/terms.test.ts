@@ -46,7 +46,7 @@ test('a server starts with commitIndex and lastApplied 0, whatever its log has (
   expect(booted.last.applied).toEqual([]);
 });
 
-test('a server starts with the term, the vote and the log of its disk (Figure 2)', () => {
+test('a server starts with the term, the vote and the log of its disk (Figure 2)', safety, () => {
   const booted = follower({ term: 4, votedFor: 'n3', log: [1, 2, 3] });
 
   expect(booted.server).toMatchObject({ currentTerm: 4, votedFor: 'n3', durableIndex: 3 });

@@ -15,7 +15,7 @@ function granted(server: ServerUnderTest, to = 'n2'): boolean | undefined {
   return answer?.type === 'RequestVoteResponse' ? answer.voteGranted : undefined;
 }
 
-test('RequestVote 1: a voter refuses a candidate whose term is older than its own (§5.1)', () => {
+test('RequestVote 1: a voter refuses a candidate whose term is older than its own (§5.1)', safety, () => {
   const voter = follower({ term: 3 });
 
   voter.step(requestVote({ term: 2 }));
@@ -42,7 +42,7 @@ test('RequestVote 2: a voter grants its vote again to the same candidate, and wr
   expect(voter.last.orders).toEqual(['send']);
 });
 
-test('a voter refuses the second candidate of a term (§5.2)', () => {
+test('a voter refuses the second candidate of a term (§5.2)', safety, () => {
   const voter = follower({ term: 3 }).step(requestVote({ term: 3 }));
 
   voter.step(requestVote({ from: 'n3', term: 3 }));
@@ -123,7 +123,7 @@ test.each(comparisons)(
   },
 );
 
-test('a candidate has voted for itself and refuses others in its term (§5.2)', () => {
+test('a candidate has voted for itself and refuses others in its term (§5.2)', safety, () => {
   const standing = candidate({ term: 3 });
 
   standing.step(requestVote({ term: 3, lastLogIndex: 9, lastLogTerm: 2 }));
@@ -141,7 +141,7 @@ test('a candidate votes for a candidate of a newer term (§5.2)', () => {
   expect(standing.server).toMatchObject({ role: 'follower.silent', currentTerm: 4, votedFor: 'n2' });
 });
 
-test('a leader refuses a candidate of its term (§5.2)', () => {
+test('a leader refuses a candidate of its term (§5.2)', safety, () => {
   const leading = leader({ term: 3 });
 
   leading.step(requestVote({ from: 'n3', term: 3, lastLogIndex: 9, lastLogTerm: 2 }));

@@ -1,5 +1,3 @@
-// @module-tag safety
-
 import { describe, expect, test } from 'vitest';
 import type { InstallSnapshotRequest } from '../../../spec/messages.ts';
 import {

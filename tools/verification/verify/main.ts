@@ -86,7 +86,10 @@ async function printVerdict(flags: Flags): Promise<void> {
     print,
     printProgress: (line) => status.show(line),
   });
-  const [group, next] = verdicts[verdict];
+  const [group, usual] = verdicts[verdict];
+  const next = finding?.failsWithoutEdit
+    ? 'correct this older fault, and then verify the edit again.'
+    : usual;
   print(`\nResult: ${group}. Next: ${next}`);
   const seconds = (performance.now() - began) / 1000;
   if (group !== 'no objection') process.exitCode ||= 1;

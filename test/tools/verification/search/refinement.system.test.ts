@@ -171,5 +171,5 @@ unreachable S5 S2
 heartbeat S5
 deliver S5->S2`;
 
-  expect(() => play(script, 'a.scenario.txt')).toThrow('CommittedEntryContradicted');
+  expect(play(script, 'a.scenario.txt')).toContain('S2 halts: CommittedEntryContradicted');
 });

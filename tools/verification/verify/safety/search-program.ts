@@ -33,14 +33,10 @@ export async function bundleSearch(root: string, probed: Overlay): Promise<Searc
   const sources = new Map(
     Object.entries(probed).map(([path, text]) => [realpathSync(join(root, path)), text]),
   );
-  const before = sourcesBefore(root);
-  // If git lacks the earlier generated/, a replay would run the edited chart, and excuse it.
-  const hasOldCode = [...(before?.keys() ?? [])].some((path) => basename(path) === 'spec-digest.txt');
   const [oldCore, oldReplay] = await Promise.all([
-    before && bundleOld(root, 'generated/server/step.ts', before),
-    before && hasOldCode
-      ? bundleOld(root, 'tools/verification/verify/safety/replay-finding.ts', before)
-      : null,
+    // The verdict must not depend on whether an earlier commit compiles.
+    bundleOld(root, 'generated/server/step.ts').catch(() => null),
+    bundleOldReplay(root).catch(() => null),
     bundle(root, 'tools/verification/verify/safety/search-worker.ts', worker, [
       findingProbes(root),
       loading(sources),
@@ -59,13 +55,19 @@ export async function bundleProgram(root: string, entry: string): Promise<string
   return path;
 }
 
-/** Null if that fails: the verdict must not depend on whether an earlier commit compiles. */
-function bundleOld(root: string, entry: string, before: ReadonlyMap<string, string>): Promise<string | null> {
+async function bundleOld(root: string, entry: string): Promise<string | null> {
+  const before = sourcesBefore(root);
+  if (before === null) return null;
   const path = `${folder}/old-${basename(entry, '.ts')}.mjs`;
-  return bundle(root, entry, path, [withoutExistenceCheck, loading(before)]).then(
-    () => path,
-    () => null,
-  );
+  await bundle(root, entry, path, [withoutExistenceCheck, loading(before)]);
+  return path;
+}
+
+/** If git lacks the earlier generated/, a replay would run the edited chart, and excuse it. */
+async function bundleOldReplay(root: string): Promise<string | null> {
+  const base = baseOfEdit(root);
+  const changed = base && gitIn(root)('diff', '--diff-filter=M', base, '--', 'generated/spec-digest.txt');
+  return changed ? bundleOld(root, 'tools/verification/verify/safety/replay-finding.ts') : null;
 }
 
 /** Where `spec/` is a symlink, a relative path does not lead from it to the tools. */

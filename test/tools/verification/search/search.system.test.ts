@@ -33,7 +33,7 @@ describe('in random runs of small clusters', () => {
     expect(phases).toBeGreaterThanOrEqual(6_000);
   });
 
-  it('takes every action of the model, and serves a read in every twentieth phase at least', () => {
+  it('takes every action of the model, and serves a read in every tenth phase at least', () => {
     const names = Object.keys(actions) as (keyof typeof actions)[];
     const spies = new Map(names.map((name) => [name, vi.spyOn(actions, name)]));
     onTestFinished(() => void vi.restoreAllMocks());
@@ -42,7 +42,7 @@ describe('in random runs of small clusters', () => {
     const { phases } = searchWith(generatedCore);
 
     expect(names.filter((name) => countOf(name) === 0)).toEqual([]);
-    expect(countOf('serveRead') + countOf('serveLeasedRead')).toBeGreaterThan(phases / 20);
+    expect(countOf('serveRead') + countOf('serveLeasedRead')).toBeGreaterThan(phases / 10);
   });
 
   it.each(allCharts)('counts how often it takes the edited transitions of the %s chart', (chart) => {

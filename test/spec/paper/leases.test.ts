@@ -80,6 +80,14 @@ describe('a leader', () => {
     },
   );
 
+  test('begins the next round for a read that the lease does not cover (thesis §6.4.1)', () => {
+    const server = leading().step(read(1, 1000)).step(read(2, 1500));
+
+    server.step(answered(1));
+
+    expect(server.last.sent).toMatchObject([{ message: { readRound: 2 } }, { message: { readRound: 2 } }]);
+  });
+
   test('uses the lease also for reads that arrived during the round (thesis §6.4.1)', () => {
     const server = leading().step(read(1, 1000)).step(read(2, 1010));
 

@@ -13,7 +13,7 @@ const raise = (...names: string[]): ReconfigurationRequested => {
   return { type: 'ReconfigurationRequested', token: 7, changes: [], version, supporters };
 };
 const answers = ({ last }: ServerUnderTest) => last.answers;
-/** Safety does not depend on the reason, which refused-requests.test.ts has. */
+/** Safety does not depend on the reason, so a test without the tag checks it. */
 const refusal = [{ outcome: 'refused', token: 7, count: 1 }];
 
 describe('a new version of the state machine', () => {
@@ -43,5 +43,17 @@ describe('a new version of the state machine', () => {
 
     expect(answers(joining.step(raise('n1', 'n2', 'n3', 'n4')))).toEqual(refusal);
     expect(answers(raising.step(reconfiguration(7, 'addLearner n4')))).toEqual(refusal);
+  });
+
+  test('is refused with the reason and the name of the leader (§6, §8)', () => {
+    const refusedAs = (reason: string) => [{ reason, leaderId: 'n1' }];
+    const leading = settled(members('n1 n2 n3 + n4'));
+    const joining = settled().step(reconfiguration(1, 'addLearner n4'));
+    const raising = settled().step(raise('n1', 'n2', 'n3'));
+
+    expect(answers(leading.step(raise('n1', 'n2', 'n4')))).toEqual(refusedAs('impossibleChange'));
+    expect(answers(leading.step(raise('n1', 'n2', 'n3')))).toEqual(refusedAs('impossibleChange'));
+    expect(answers(joining.step(raise('n1', 'n2', 'n3', 'n4')))).toEqual(refusedAs('changeUnderWay'));
+    expect(answers(raising.step(reconfiguration(7, 'addLearner n4')))).toEqual(refusedAs('changeUnderWay'));
   });
 });

@@ -10,6 +10,7 @@ const three = 'n1 n2 n3';
 const answers = ({ last }: ServerUnderTest) => last.answers;
 /** Safety does not depend on the reason, which refused-requests.test.ts has. */
 const refusal = [{ outcome: 'refused', token: 7, count: 1 }];
+const refusedAs = (reason: string) => [{ ...refusal[0], reason, leaderId: 'n1' }];
 const lastConfiguration = ({ server }: ServerUnderTest) => server.log.at(-1)?.configuration;
 
 describe('a change of voters', () => {
@@ -130,7 +131,9 @@ describe('a change is refused', () => {
   test('by a server that is not the leader, which names the leader (§8)', () => {
     const server = follower({ term: 1 }).step(appendEntries({})).step(request);
 
-    expect(answers(server)).toMatchObject([{ outcome: 'refused', leaderId: 'n2', count: 1 }]);
+    expect(answers(server)).toMatchObject([
+      { outcome: 'refused', reason: 'notLeader', leaderId: 'n2', count: 1 },
+    ]);
   });
 
   test('while another one is not committed (§6)', safety, () => {
@@ -157,7 +160,7 @@ describe('a change is refused', () => {
     const meanwhile = answers(leading.step(request));
 
     expect(leading.server).toMatchObject({ commitIndex: 3, lastApplied: 2 });
-    expect(meanwhile).toEqual(refusal);
+    expect(meanwhile).toEqual(refusedAs('changeUnderWay'));
     expect(answers(leading.saved())).toEqual([{ outcome: 'done', token: 1, count: 1, index: 3 }]);
   });
 
@@ -172,15 +175,17 @@ describe('a change is refused', () => {
   });
 
   test('if the members do not allow it (§6)', () => {
-    expect(answers(settled().step(reconfiguration(7, 'remove n9')))).toEqual(refusal);
-    expect(answers(settled().step({ ...request, changes: [] }))).toEqual(refusal);
+    expect(answers(settled().step(reconfiguration(7, 'remove n9')))).toEqual(refusedAs('impossibleChange'));
+    expect(answers(settled().step({ ...request, changes: [] }))).toEqual(refusedAs('impossibleChange'));
   });
 
   test('if it promotes a learner that has not caught up (thesis §4.2.1)', () => {
     const leading = settled(members('n1 n2 n3 + n4'));
 
-    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal);
-    expect(answers(leading.step(reconfiguration(7, 'addLearner n5', 'promote n5')))).toEqual(refusal);
+    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusedAs('learnerLags'));
+    expect(answers(leading.step(reconfiguration(7, 'addLearner n5', 'promote n5')))).toEqual(
+      refusedAs('learnerLags'),
+    );
   });
 
   test('but accepted again after the one before it has ended (§6)', () => {
@@ -236,7 +241,7 @@ describe('a learner', () => {
     );
 
     expect(isCaughtUp(round(leading, 3))).toBe(false);
-    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal);
+    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusedAs('learnerLags'));
   });
 
   test('may not be promoted if it lags again later (thesis §4.2.1)', () => {
@@ -255,6 +260,6 @@ describe('a learner', () => {
     leading.step(accepted({ from: 'n2', term: 2, matchIndex: 2 })).timeout('minimumElectionTimeout');
 
     expect([before, isCaughtUp(leading)]).toEqual([true, false]);
-    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusal);
+    expect(answers(leading.step(reconfiguration(7, 'promote n4')))).toEqual(refusedAs('learnerLags'));
   });
 });

@@ -13,7 +13,7 @@ import {
 } from './events.ts';
 import { everyRole, timersOf, whoDoesNotLead } from './every-role.ts';
 import { follower, leader, type ServerUnderTest } from './server-fixture.ts';
-import { settled } from './settled-leader.ts';
+import { everywhere, settled } from './settled-leader.ts';
 
 const requests: readonly ServerEvent[] = [
   reconfiguration(7, 'addLearner n4'),
@@ -72,6 +72,20 @@ describe('a leader that refuses a change of members', () => {
     expect(server.last.answers).toEqual(refusal(reason));
     expect([server.server.role, server.server.log.length]).toEqual([role, length]);
     expect([server.last.orders, timersOf(server)]).toEqual([['answer'], []]);
+  });
+
+  test('gives the same reason until C-new is committed (§6)', () => {
+    const server = settled().step(reconfiguration(1, 'addVoter n4'));
+    const request = reconfiguration(7, 'addVoter n4');
+
+    expect(server.step(request).last.answers).toEqual(refusal('changeUnderWay'));
+    expect(everywhere(server, 'n2', 'n4').step(request).last.answers).toEqual(refusal('changeUnderWay'));
+  });
+
+  test('names its new term although a majority has the older entries (thesis §4.1)', () => {
+    const server = early().step(accepted({ term: 2, matchIndex: 1 }));
+
+    expect(server.step(reconfiguration(7, 'addVoter n4')).last.answers).toEqual(refusal('termNotCommitted'));
   });
 
   test.each([

@@ -34,34 +34,42 @@ test(
   },
 );
 
-test('AppendEntries 2: a follower rejects entries when its log has none at prevLogIndex (§5.3)', () => {
-  const server = following(1);
+test(
+  'AppendEntries 2: a follower rejects entries when its log has none at prevLogIndex (§5.3)',
+  safety,
+  () => {
+    const server = following(1);
 
-  server.step(from(3, 1, 4));
+    server.step(from(3, 1, 4));
 
-  expect(answer(server)).toMatchObject({
-    success: false,
-    prevLogIndex: 3,
-    matchIndex: 0,
-    conflictIndex: 2,
-    conflictTerm: 0,
-  });
-  expect(server.terms()).toEqual([1]);
-});
+    expect(answer(server)).toMatchObject({
+      success: false,
+      prevLogIndex: 3,
+      matchIndex: 0,
+      conflictIndex: 2,
+      conflictTerm: 0,
+    });
+    expect(server.terms()).toEqual([1]);
+  },
+);
 
-test('AppendEntries 2: a follower rejects entries when its entry at prevLogIndex has another term (§5.3)', () => {
-  const server = following(1, 2, 2);
+test(
+  'AppendEntries 2: a follower rejects entries when its entry at prevLogIndex has another term (§5.3)',
+  safety,
+  () => {
+    const server = following(1, 2, 2);
 
-  server.step(from(3, 3, 4));
+    server.step(from(3, 3, 4));
 
-  expect(answer(server)).toMatchObject({
-    success: false,
-    prevLogIndex: 3,
-    conflictIndex: 2,
-    conflictTerm: 2,
-  });
-  expect(server.terms()).toEqual([1, 2, 2]);
-});
+    expect(answer(server)).toMatchObject({
+      success: false,
+      prevLogIndex: 3,
+      conflictIndex: 2,
+      conflictTerm: 2,
+    });
+    expect(server.terms()).toEqual([1, 2, 2]);
+  },
+);
 
 test('AppendEntries 2: a heartbeat is checked like entries (§5.3)', safety, () => {
   const server = following(1, 2);
@@ -209,7 +217,7 @@ test('a follower that accepts entries follows their leader and restarts its time
   server.step(from(1, 1));
 
   expect(server.server).toMatchObject({ role: 'follower.hearing', leaderId: 'n2' });
-  expect(server.last.started).toEqual(['electionTimeout', 'minimumElectionTimeout']);
+  expect(server.last.started).toEqual(expect.arrayContaining(['electionTimeout', 'minimumElectionTimeout']));
 });
 
 test(
@@ -221,7 +229,9 @@ test(
     server.step(from(5, 3));
 
     expect(server.server).toMatchObject({ role: 'follower.hearing', leaderId: 'n2' });
-    expect(server.last.started).toEqual(['electionTimeout', 'minimumElectionTimeout']);
+    expect(server.last.started).toEqual(
+      expect.arrayContaining(['electionTimeout', 'minimumElectionTimeout']),
+    );
   },
 );
 

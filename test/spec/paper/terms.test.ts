@@ -127,7 +127,7 @@ test.each([
   requestVoteResponse({ term: 2 }),
   preVoteResponse({ term: 2 }),
   accepted({ term: 2, matchIndex: 1 }),
-])('a response of an older term is ignored in every role: $type (§5.1)', (message) => {
+])('a response of an older term is ignored in every role: $type (§5.1)', safety, (message) => {
   for (const [, make] of roles) {
     const server = make();
     const { role, commitIndex } = server.server;

@@ -245,7 +245,7 @@ describe('a server that receives TimeoutNow', () => {
     expect(server.step(timeoutNow({ term: 2, lastLogIndex: 3 })).server.role).toBe('candidate.nominee');
   });
 
-  test('ignores it if the leader has an older term (§5.1)', () => {
+  test('ignores it if the leader has an older term (§5.1)', safety, () => {
     const server = follower({ term: 3, log: [1, 2] }).step(timeoutNow({ term: 2, lastLogIndex: 2 }));
 
     expect(server.last.orders).toEqual([]);

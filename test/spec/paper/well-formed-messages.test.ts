@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-
 import {
   refuseAppendEntriesRequest,
   refuseAppendEntriesResponse,
@@ -19,6 +18,7 @@ import {
   requestVote,
   requestVoteResponse,
 } from './events.ts';
+import { safety } from './safety-tag.ts';
 import { entriesOf, entryOf } from './server-fixture.ts';
 
 const lastTerm = Number.MAX_SAFE_INTEGER - 2;
@@ -92,7 +92,7 @@ describe('AppendEntries', () => {
     expect(refuse({ term: 2, prevLogTerm: 1 })).toBe('prevLogIndex is 0 and prevLogTerm is 1.');
   });
 
-  test('has entries in order and without gaps (§5.3)', () => {
+  test('has entries in order and without gaps (§5.3)', safety, () => {
     const after = { term: 5, prevLogIndex: 4, prevLogTerm: 2 };
 
     expect(refuse({ ...after, entries: [entryOf(6, 2)] })).toBe('Entry 6 is at the position of 5.');
@@ -101,7 +101,7 @@ describe('AppendEntries', () => {
     );
   });
 
-  test('has terms that never decrease, and are not newer than the leader’s (§5.3)', () => {
+  test('has terms that never decrease, and are not newer than the leader’s (§5.3)', safety, () => {
     const after = { term: 5, prevLogIndex: 4, prevLogTerm: 3 };
 
     expect(refuse({ ...after, entries: [entryOf(5, 2)] })).toBe('Entry 5 has term 2, the one before it 3.');

@@ -10,6 +10,7 @@ import {
 import type { Configuration, NodeId } from '../../../spec/vocabulary.ts';
 import { installSnapshot, snapshotAnswer, snapshotMark, timeoutNow } from './events.ts';
 import { configurationEntry, members } from './members.ts';
+import { safety } from './safety-tag.ts';
 import { entryOf } from './server-fixture.ts';
 
 const lastTerm = Number.MAX_SAFE_INTEGER - 2;
@@ -23,7 +24,7 @@ describe('a piece of a snapshot', () => {
       ...fields,
     } as InstallSnapshotRequest);
 
-  test('may lie anywhere in the snapshot, but not beyond its end (Figure 13)', () => {
+  test('may lie anywhere in the snapshot, but not beyond its end (Figure 13)', safety, () => {
     expect([refuse(0), refuse(10), refuse(20)]).toEqual([null, null, null]);
     expect(refuse(0, {}, snapshotMark(4, 2, 0))).toBe(null);
     expect(refuse(0, { term: lastTerm })).toBe(null);
@@ -115,15 +116,19 @@ describe('a configuration', () => {
     ['learners', { learners: ids('n4 n3') }, 'n3'],
     ['future voters', { learners: ids('n3 n4'), futureVoters: ids('n4 n3') }, 'n3'],
     ['addresses', { addresses: addresses('n2 n1') }, 'n1'],
-  ])('has its %s in order and without duplicates (§6)', (_list, fields, wrong) => {
+  ])('has its %s in order and without duplicates (§6)', safety, (_list, fields, wrong) => {
     expect(refuseWith(fields)).toBe(`In a configuration, ${wrong} is listed twice or out of order.`);
   });
 
-  test('has at least one voter, and no server that is both voter and learner (§6, thesis §4.2.1)', () => {
-    expect(refuseWith({ voters: [], oldVoters: ids('n1 n2') })).toBe('A configuration has no voters.');
-    expect(refuseWith({ learners: ids('n2') })).toBe('n2 is a voter and a learner.');
-    expect(refuseWith({ oldVoters: ids('n3'), learners: ids('n3') })).toBe('n3 is a voter and a learner.');
-  });
+  test(
+    'has at least one voter, and no server that is both voter and learner (§6, thesis §4.2.1)',
+    safety,
+    () => {
+      expect(refuseWith({ voters: [], oldVoters: ids('n1 n2') })).toBe('A configuration has no voters.');
+      expect(refuseWith({ learners: ids('n2') })).toBe('n2 is a voter and a learner.');
+      expect(refuseWith({ oldVoters: ids('n3'), learners: ids('n3') })).toBe('n3 is a voter and a learner.');
+    },
+  );
 
   test('has only learners as future voters (thesis §4.2.1)', () => {
     const seen = (id: string) => `${id} is a future voter, but not a learner.`;

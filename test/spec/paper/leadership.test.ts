@@ -75,7 +75,17 @@ describe('a leader is sure to lead (thesis §6.4.1)', () => {
     expect([afterOne, afterTwo]).toEqual([false, true]);
   });
 
-  test('from the start of that round, for an election timeout less the error of two clocks', safety, () => {
+  test(
+    'from the start of that round, for at most an election timeout less the error of two clocks',
+    safety,
+    () => {
+      const server = leading().step(renewal(1000));
+
+      expect(leadershipEndMs(server.server, roundOf(server, 1000))).toBeLessThanOrEqual(1080);
+    },
+  );
+
+  test('for all of that time', () => {
     const server = leading().step(renewal(1000));
 
     expect(leadershipEndMs(server.server, roundOf(server, 1000))).toBe(1080);

@@ -1,5 +1,3 @@
-// @module-tag safety
-
 /** A request for a lock, which has a time limit like the lease of a leader (§6.4.1 of the thesis). */
 
 import { describe, expect, test } from 'vitest';
@@ -7,6 +5,7 @@ import type { StepEffects } from '../../../generated/lock-request/role.ts';
 import { start, step } from '../../../generated/lock-request/step.ts';
 import type { LockRequestEvent } from '../../../spec/locks.ts';
 import { renewalsAreUnconfirmed, requestHasExpired, requestHasTurn } from '../../../spec/rules/locks.ts';
+import { safety } from './safety-tag.ts';
 
 /** The request is certain for 800 of these 1200 ms: its clock may be slow, that of the servers fast. */
 const ttlMs = 1200;
@@ -65,12 +64,17 @@ describe('a request for a lock', () => {
     expect(new RequestUnderTest().orders).toEqual(['joinQueue']);
   });
 
-  test('gets the lock when it is the oldest one, with its token (§6.4.1)', () => {
+  test('gets the lock when it is the oldest one, with its token (§6.4.1)', safety, () => {
     expect(requestAfter().step(queued(7, 100))).toEqual([]);
     expect(requestAfter(queued(7, 100)).step(turn(100))).toEqual(['startJob 7']);
   });
 
-  test('starts no job when its last renewal is too old, until a later one is confirmed (§6.4.1)', () => {
+  test('starts no job when its last renewal is too old (§6.4.1)', safety, () => {
+    expect(requestAfter(queued(7, 100)).step(turn(900))).toEqual([]);
+    expect(requestAfter(queued(7, 100), renewed(500)).step(turn(1300))).toEqual([]);
+  });
+
+  test('starts its job until just before that, or when a later renewal is confirmed (§6.4.1)', () => {
     expect(requestAfter(queued(7, 100)).step(turn(899))).toEqual(['startJob 7']);
     const request = requestAfter(queued(7, 100));
 
@@ -82,7 +86,7 @@ describe('a request for a lock', () => {
     expect(requestAfter(queued(7, 100), renewed(500), renewed(300)).step(turn(1299))).toEqual(['startJob 7']);
   });
 
-  test('joins the queue again when it has expired there (§6.3)', () => {
+  test('joins the queue again when it has expired there (§6.3)', safety, () => {
     const request = requestAfter(queued(7, 100));
 
     expect(request.step(expired)).toEqual(['joinQueue']);
@@ -90,7 +94,7 @@ describe('a request for a lock', () => {
     expect(request.step(queued(9, 2000), turn(2000))).toEqual(['startJob 9']);
   });
 
-  test('ends when the cluster refuses it (§6.3)', () => {
+  test('ends when the cluster refuses it (§6.3)', safety, () => {
     const request = requestAfter();
 
     expect(request.step(refused)).toEqual(['settle refused']);
@@ -119,33 +123,45 @@ describe('the holder of a lock', () => {
     expect(request.role).toBe('ended');
   });
 
-  test('stays the holder while renewals are confirmed, and starts the job once (§6.4.1)', () => {
+  test('stays the holder while renewals are confirmed, and starts the job once (§6.4.1)', safety, () => {
     expect(holder().step(renewed(700), turn(1400), queued(8, 1400), refused, withdrawn)).toEqual([]);
   });
 
-  test.each([timeEnded, expired])('tells its job when another process may have the lock: $type', (event) => {
-    const request = holder();
+  test.each([timeEnded, expired])(
+    'tells its job when another process may have the lock: $type',
+    safety,
+    (event) => {
+      const request = holder();
 
-    expect(request.step(event)).toEqual(['abortJob']);
-    expect(request.step(timeEnded, expired, renewed(900), turn(900))).toEqual([]);
-    expect(request.step(jobEnded)).toEqual(['leaveQueue 7', 'settle lost']);
-    expect(request.role).toBe('ended');
-  });
+      expect(request.step(event)).toEqual(['abortJob']);
+      expect(request.step(timeEnded, expired, renewed(900), turn(900))).toEqual([]);
+      expect(request.step(jobEnded)).toEqual(['leaveQueue 7', 'settle lost']);
+      expect(request.role).toBe('ended');
+    },
+  );
 });
 
-test('a request may be stale at its server when no renewal was confirmed for the time limit (§6.4.1)', () => {
-  const request = { ttlMs, clockDrift, token: 7, renewedMs: 100 };
+test(
+  'a request may be stale at its server when no renewal was confirmed for the time limit (§6.4.1)',
+  safety,
+  () => {
+    const request = { ttlMs, clockDrift, token: 7, renewedMs: 100 };
 
-  expect(renewalsAreUnconfirmed(request, 1299)).toBe(false);
-  expect(renewalsAreUnconfirmed(request, 1300)).toBe(true);
-});
+    expect(renewalsAreUnconfirmed(request, 1299)).toBe(false);
+    expect(renewalsAreUnconfirmed(request, 1300)).toBe(true);
+  },
+);
 
-test('a server removes a request when its whole time has passed since it learned of a renewal (§6.4.1)', () => {
-  const request = { ttlMs, renewalSeenMs: 100 };
+test(
+  'a server removes a request when its whole time has passed since it learned of a renewal (§6.4.1)',
+  safety,
+  () => {
+    const request = { ttlMs, renewalSeenMs: 100 };
 
-  expect(requestHasExpired(request, 1299)).toBe(false);
-  expect(requestHasExpired(request, 1300)).toBe(true);
-});
+    expect(requestHasExpired(request, 1299)).toBe(false);
+    expect(requestHasExpired(request, 1300)).toBe(true);
+  },
+);
 
 test.each([
   ['exclusive', null, true],
@@ -156,6 +172,10 @@ test.each([
   ['shared', { mode: 'exclusive', hasTurn: false }, false],
   ['exclusive', { mode: 'shared', hasTurn: true }, false],
   ['exclusive', { mode: 'exclusive', hasTurn: true }, false],
-] as const)('a request in %s mode behind %j has its turn: %s (§6.4.1)', (mode, previous, expected) => {
-  expect(requestHasTurn(mode, previous)).toBe(expected);
-});
+] as const)(
+  'a request in %s mode behind %j has its turn: %s (§6.4.1)',
+  safety,
+  (mode, previous, expected) => {
+    expect(requestHasTurn(mode, previous)).toBe(expected);
+  },
+);

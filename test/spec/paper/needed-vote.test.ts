@@ -25,7 +25,8 @@ describe('a leader without whose vote no other server can be elected (§5.2, the
     const during = endOf(leading);
     everywhere(leading, 'n2', 'n3');
 
-    expect([during, endOf(leading)]).toEqual([Number.POSITIVE_INFINITY, 1080]);
+    expect(during).toBe(Number.POSITIVE_INFINITY);
+    expect(endOf(leading)).toBeLessThanOrEqual(1080);
   });
 
   test('has a time limit until the removal of the others is committed (§6)', safety, () => {
@@ -35,7 +36,8 @@ describe('a leader without whose vote no other server can be elected (§5.2, the
     const before = endOf(leading);
     everywhere(leading, 'n2');
 
-    expect([before, endOf(leading)]).toEqual([1080, Number.POSITIVE_INFINITY]);
+    expect(before).toBeLessThanOrEqual(1080);
+    expect(endOf(leading)).toBe(Number.POSITIVE_INFINITY);
   });
 
   test('may be replaced before an entry of its own term is committed (§6)', safety, () => {

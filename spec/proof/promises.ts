@@ -93,6 +93,14 @@ export class Promises {
     if (s > dawn) actions.sendPromise(n, message.term, s);
   }
 
+  /** Any response may be the one that a lease depends on, but few runs make it so. */
+  checkRequest({ state }: TimedStep, message: ServerMessage): void {
+    if (message.type !== 'AppendEntriesRequest' && message.type !== 'InstallSnapshotRequest') return;
+    const isCurrent = message.term === state.currentTerm && message.readRound === state.readRound;
+    if (isCurrent && state.roundBeganMs !== null && this.#lengthMs > 0)
+      need('each request of a timed round asks for a promise', message.leaseWish !== 'no');
+  }
+
   /** Asks the server what it would claim just after the model's lease has ended. This part is trusted. */
   checkClaims(n: Server, { timing }: TimedStep): void {
     if (timing === null || this.#isOverruled) return;

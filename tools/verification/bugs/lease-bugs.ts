@@ -59,6 +59,14 @@ export const leaseBugs: readonly KnownBug[] = [
     to: "(leaseWish === 'unknown' || uptimeMs",
   },
   {
+    id: 'chunk-asks-for-no-lease',
+    name: 'a chunk of a snapshot says that its leader wants no lease',
+    why: 'The leader counts the response for its lease, although the follower has promised nothing.',
+    path: 'spec/rules/progress/send-snapshot.ts',
+    from: 'leaseWish: leader.leaseWish,',
+    to: "leaseWish: 'no',",
+  },
+  {
     id: 'restart-trusts-stale-lease-wish',
     name: 'a server that has just restarted believes that it owes no lease',
     why: 'The message that says so may be older than a promise that the server has forgotten.',

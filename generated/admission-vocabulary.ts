@@ -3,11 +3,14 @@
 
 export type * from '../spec/admission.ts';
 export {
+  abstains,
   cardOf,
   descendsFrom,
   hasHistory,
   isSuccessor,
+  mayCampaign,
   NO_ID,
+  phaseOf,
   plansAgree,
   takesMessage,
 } from '../spec/rules/cards.ts';

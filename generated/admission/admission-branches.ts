@@ -21,9 +21,9 @@ export const admissionBranches: readonly Omit<Branch, 'number'>[] = [
     guard: 'ownDiskIsLost',
     target: null,
     reenter: false,
-    actions: ['refuseOwnDisk'],
+    actions: ['refuseOwnDisk', 'reportMismatch'],
     looksAgain: false,
-    why: 'This server has forgotten its vote.',
+    why: 'This server has forgotten its vote. It reports that, because it may not believe the peer and go on.',
     citation: '',
   },
   {
@@ -111,7 +111,7 @@ export const admissionBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['recordPeer', 'admitAsOutsider'],
     looksAgain: false,
-    why: 'Nothing is wrong: both wait to be added, or a host runs only groups of the application.',
+    why: 'One of them waits to be added or was removed, or a host runs only groups of the application.',
     citation: '',
   },
   {

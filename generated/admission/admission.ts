@@ -36,7 +36,6 @@ import {
   stopAsRemoved,
   stopAsSuperseded,
 } from '../../spec/rules/admission.ts';
-import { enterForcing } from './enter-exit.ts';
 import * as first from './numbers.ts';
 import type { Admission, StepEffects } from './role.ts';
 
@@ -48,10 +47,11 @@ export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects
     reportMismatch(admission, event, effects);
     return false;
   }
-  // This server has forgotten its vote.
+  // This server has forgotten its vote. It reports that, because it may not believe the peer and go on.
   if (ownDiskIsLost(admission, event)) {
     effects.took(first.admissionOnPeerMet + 1);
     refuseOwnDisk(admission, event, effects);
+    reportMismatch(admission, event, effects);
     return false;
   }
   // The peer has forgotten its vote.
@@ -103,7 +103,7 @@ export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects
     reportMismatch(admission, event, effects);
     return false;
   }
-  // Nothing is wrong: both wait to be added, or a host runs only groups of the application.
+  // One of them waits to be added or was removed, or a host runs only groups of the application.
   effects.took(first.admissionOnPeerMet + 9);
   recordPeer(admission, event, effects);
   admitAsOutsider(admission, event, effects);
@@ -156,7 +156,6 @@ export function admissionOnForceRequested(
 ): boolean {
   effects.took(first.admissionOnForceRequested);
   admission.role = 'forcing';
-  enterForcing(admission, effects);
   return false;
 }
 

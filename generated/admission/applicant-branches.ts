@@ -56,7 +56,7 @@ export const applicantBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['inheritDisks', 'adoptHistory'],
     looksAgain: false,
-    why: 'As a member it can be elected, even if the one that has told it the id fails.',
+    why: 'As a member it can help to elect a leader, even if the one that has told it the id fails.',
     citation: '',
   },
   {

@@ -16,7 +16,6 @@ import {
   waitForRestore,
 } from '../../spec/rules/admission.ts';
 import { admissionOnPeerMet } from './admission.ts';
-import { enterApplicantFreeFounding, enterApplicantWaiting, enterMember } from './enter-exit.ts';
 import * as first from './numbers.ts';
 import type { Admission, StepEffects } from './role.ts';
 
@@ -31,7 +30,6 @@ export function applicantOnReplicationBegan(
     inheritDisks(admission, event, effects);
     adoptHistory(admission, event);
     admission.role = 'member';
-    enterMember(admission, effects);
     return false;
   }
   // The server stays blank, so that it is not foreign to that history.
@@ -56,18 +54,16 @@ export function applicantOnHistoryCommitted(
   effects.took(first.applicantOnHistoryCommitted);
   learnHistory(admission, event);
   admission.role = 'member';
-  enterMember(admission, effects);
   return false;
 }
 
 export function applicantFreeOnPeerMet(admission: Admission, event: PeerMet, effects: StepEffects): boolean {
-  // As a member it can be elected, even if the one that has told it the id fails.
+  // As a member it can help to elect a leader, even if the one that has told it the id fails.
   if (isInvited(admission, event)) {
     effects.took(first.applicantFreeOnPeerMet);
     inheritDisks(admission, event, effects);
     adoptHistory(admission, event);
     admission.role = 'member';
-    enterMember(admission, effects);
     return false;
   }
   // Only some servers were restored. The others would serve an empty store in their place.
@@ -75,7 +71,6 @@ export function applicantFreeOnPeerMet(admission: Admission, event: PeerMet, eff
     effects.took(first.applicantFreeOnPeerMet + 1);
     waitForRestore(admission, event);
     admission.role = 'applicant.waiting';
-    enterApplicantWaiting(admission, effects);
     return false;
   }
   // For example, a standalone node is grown, and the new members lack `joinExisting`.
@@ -83,7 +78,6 @@ export function applicantFreeOnPeerMet(admission: Admission, event: PeerMet, eff
     effects.took(first.applicantFreeOnPeerMet + 2);
     waitForMember(admission, event);
     admission.role = 'applicant.waiting';
-    enterApplicantWaiting(admission, effects);
     return false;
   }
   return admissionOnPeerMet(admission, event, effects);
@@ -97,7 +91,6 @@ export function applicantFreeProbingOnPeersProbed(
 ): boolean {
   effects.took(first.applicantFreeProbingOnPeersProbed);
   admission.role = 'applicant.free.founding';
-  enterApplicantFreeFounding(admission, effects);
   return false;
 }
 
@@ -112,7 +105,6 @@ export function applicantWaitingOnPeerMet(
     inheritDisks(admission, event, effects);
     adoptHistory(admission, event);
     admission.role = 'member';
-    enterMember(admission, effects);
     return false;
   }
   // The server that it met first was not the restored one.

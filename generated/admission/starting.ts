@@ -3,13 +3,6 @@
 
 import type { Started } from '../../spec/admission.ts';
 import { hasMetData, isBlank, isJoiner, isMember } from '../../spec/rules/admission.ts';
-import {
-  enterApplicantFreeFounding,
-  enterApplicantFreeJoining,
-  enterApplicantFreeProbing,
-  enterApplicantWaiting,
-  enterMember,
-} from './enter-exit.ts';
 import * as first from './numbers.ts';
 import type { Admission, StepEffects } from './role.ts';
 
@@ -18,33 +11,28 @@ export function startingOnStarted(admission: Admission, _event: Started, effects
   if (isMember(admission)) {
     effects.took(first.startingOnStarted);
     admission.role = 'member';
-    enterMember(admission, effects);
     return false;
   }
   // A restart must not let it found a cluster while the members are down.
   if (hasMetData(admission)) {
     effects.took(first.startingOnStarted + 1);
     admission.role = 'applicant.waiting';
-    enterApplicantWaiting(admission, effects);
     return false;
   }
   // It has no plan to found.
   if (isJoiner(admission)) {
     effects.took(first.startingOnStarted + 2);
     admission.role = 'applicant.free.joining';
-    enterApplicantFreeJoining(admission, effects);
     return false;
   }
   // Two new servers could elect a leader before they reach the one with the data.
   if (isBlank(admission)) {
     effects.took(first.startingOnStarted + 3);
     admission.role = 'applicant.free.probing';
-    enterApplicantFreeProbing(admission, effects);
     return false;
   }
   // It has helped to found already.
   effects.took(first.startingOnStarted + 4);
   admission.role = 'applicant.free.founding';
-  enterApplicantFreeFounding(admission, effects);
   return false;
 }

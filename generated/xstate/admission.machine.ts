@@ -13,9 +13,10 @@ export const admission = createMachine({
         actions: ['refuseForeignPeer', 'reportMismatch'],
       },
       {
-        description: 'This server has forgotten its vote.',
+        description:
+          'This server has forgotten its vote. It reports that, because it may not believe the peer and go on.',
         guard: 'ownDiskIsLost',
-        actions: ['refuseOwnDisk'],
+        actions: ['refuseOwnDisk', 'reportMismatch'],
       },
       {
         description: 'The peer has forgotten its vote.',
@@ -54,7 +55,7 @@ export const admission = createMachine({
       },
       {
         description:
-          'Nothing is wrong: both wait to be added, or a host runs only groups of the application.',
+          'One of them waits to be added or was removed, or a host runs only groups of the application.',
         actions: ['recordPeer', 'admitAsOutsider'],
       },
     ],
@@ -158,7 +159,8 @@ export const admission = createMachine({
           on: {
             PeerMet: [
               {
-                description: 'As a member it can be elected, even if the one that has told it the id fails.',
+                description:
+                  'As a member it can help to elect a leader, even if the one that has told it the id fails.',
                 guard: 'isInvited',
                 target: '#admission.member',
                 actions: ['inheritDisks', 'adoptHistory'],
@@ -182,7 +184,6 @@ export const admission = createMachine({
           states: {
             probing: {
               description: 'Asks each peer for its card once, and takes part in no election.',
-              entry: ['showProbing'],
               on: {
                 PeersProbed: {
                   description: 'No peer that responds has data.',
@@ -192,17 +193,12 @@ export const admission = createMachine({
             },
             founding: {
               description: 'Any majority of the founders elects a leader, which draws the id.',
-              entry: ['showFounding'],
             },
-            joining: {
-              description: 'Waits for a leader to send it the configuration.',
-              entry: ['showJoining'],
-            },
+            joining: { description: 'Waits for a leader to send it the configuration.' },
           },
         },
         waiting: {
-          description: 'Has met a server with data, and never helps to found a cluster.',
-          entry: ['showWaiting'],
+          description: 'Has met a server with data. It neither votes nor campaigns until it is invited.',
           on: {
             PeerMet: [
               {
@@ -223,7 +219,6 @@ export const admission = createMachine({
     },
     member: {
       description: 'Follows and votes for servers of its own history only.',
-      entry: ['showMember'],
       on: {
         HistoryCommitted: [
           {
@@ -240,7 +235,6 @@ export const admission = createMachine({
     forcing: {
       description:
         'Asks each member for its card once, to find out whether the cluster has really lost its majority.',
-      entry: ['showForcing'],
       on: {
         PeerMet: [
           {

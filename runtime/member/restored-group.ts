@@ -14,8 +14,10 @@ import { HISTORY_KEY, keysWith } from './store-keys.ts';
 export interface RestoredGroup {
   /** The snapshot of a NodeMachine. The chunks must stay valid. */
   readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-  /** The address of each voter, by id. */
-  readonly voters: Readonly<Record<string, string>>;
+  /** The other members get their votes once they have the data. */
+  readonly voters: readonly string[];
+  /** The address of each member, by id. */
+  readonly members: Readonly<Record<string, string>>;
   /** All fencing tokens of the group will be higher than this. */
   readonly tokenFloor: number;
   /** The value of HISTORY_KEY. */
@@ -32,13 +34,15 @@ const TERM = 1 as Term;
 export async function writeRestoredGroup(storage: Storage, group: RestoredGroup): Promise<void> {
   const source = await restoredSnapshot(group);
   const index = group.tokenFloor as LogIndex;
-  const members = simpleConfiguration(Object.keys(group.voters) as NodeId[]);
-  const addresses = members.addresses.map(({ id }) => ({ id, address: group.voters[id] ?? '' }));
+  const members = simpleConfiguration(Object.keys(group.members) as NodeId[]);
+  const addresses = members.addresses.map(({ id }) => ({ id, address: group.members[id] ?? '' }));
+  const voters = members.voters.filter((id) => group.voters.includes(id));
+  const learners = members.voters.filter((id) => !voters.includes(id));
   await storage.write({ termAndVote: { currentTerm: TERM, votedFor: null }, logStart: null, entries: [] });
   const writer = storage.createSnapshot({
     lastIncludedIndex: index,
     lastIncludedTerm: TERM,
-    configuration: { ...members, addresses },
+    configuration: { ...members, voters, learners, futureVoters: learners, addresses },
   });
   for (let chunk = source.next(); chunk !== null; chunk = source.next()) await writer.append(chunk);
   await writer.commit();

@@ -8,11 +8,16 @@ import { isMajority, membersOf, type NodeId } from '../../generated/vocabulary.t
 import { NotLeaderError, type RaftError } from '../base/errors.ts';
 import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
 import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
+import { isRestoredMarker } from '../raft/restored-marker.ts';
+import { range } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
+import type { RangeResult } from '../store/results.ts';
 import { HostRemovedError } from './host-record.ts';
 import { HostTables, SHARD_GROUP_PREFIX, tablesOfHosts } from './host-tables.ts';
 import { areSameHosts } from './planner/shared-group.ts';
 
 const CHECK_INTERVAL_MS = 1000;
+const firstKeys = range({ key: '\0' as ByteString, rangeEnd: '\0' as ByteString }, { limit: 2 });
 const nothing = new Uint8Array(0);
 
 /** Asks another host to open the directory. Sent as JSON. */
@@ -46,7 +51,11 @@ export class InternalGroups {
       this.#invited.delete(peer);
       this.#invite();
     });
-    host.internalGroups = { due: () => this.#due(), onOpened: () => this.#invite() };
+    host.internalGroups = {
+      due: () => this.#due(),
+      areUnused: () => this.#areUnused(),
+      onOpened: () => this.#invite(),
+    };
   }
 
   /** Opens the groups, and retries failures until the host stops. Call it once the host is connected. */
@@ -130,13 +139,33 @@ export class InternalGroups {
   }
 
   /**
+   * A restore creates both groups, for the id of its history and for fencing tokens. A program that never uses
+   * them replaces its hosts with `reconfigure` alone, so neither backups nor health may need their quorum.
+   */
+  #areUnused(): boolean {
+    const host = this.#host;
+    if (host.usedGroups.size > 0 || !host.sharedVoters.some(isRestoredMarker)) return false;
+    const [shared, directory] = [host.nodeOf(SHARED_GROUP), tablesOfHosts.get(host)?.directory];
+    if (shared?.hasUnappliedCommands !== false || !directory?.node.isRunning) return false;
+    // The first snapshot brings one key, the id of the history. Until then, nothing is known.
+    if ((shared.sharedStore.readLocal(firstKeys) as RangeResult).kvs.length !== 1) return false;
+    const hasShards = host.storedGroups.some((name) => name.startsWith(SHARD_GROUP_PREFIX));
+    const { configuration, lastApplied } = directory.node.status();
+    if (hasShards || directory.tables.size > 0 || lastApplied === 0) return false;
+    // An unapplied entry may create a table. But if the voters were replaced, none is ever applied.
+    const peers = new Set(Object.keys(host.peers) as NodeId[]);
+    return !directory.node.hasUnappliedCommands || !isMajority(configuration, peers);
+  }
+
+  /**
    * The internal groups that count for the host's health. One that its program does not use counts only if
    * the cluster can run it. Otherwise leftover data would hold up a rolling upgrade or a rollback for ever.
    */
   #due(): readonly string[] {
     const host = this.#host;
     const isDeclined = [...this.#invited.values()].some((peer) => peer.hasDeclined);
-    const isLeftover = host.usedGroups.size === 0 && (isDeclined || host.lacksInternalGroups);
+    const isLeftover =
+      host.usedGroups.size === 0 && (isDeclined || host.lacksInternalGroups || this.#areUnused());
     const isDue = (name: string) => {
       const node = host.nodeOf(name);
       const isEmpty = node?.isRunning === true && node.status().lastLogIndex === 0;

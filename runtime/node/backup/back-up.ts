@@ -8,7 +8,7 @@ import { kindOf } from '../../base/value-kinds.ts';
 import { DIRECTORY, OWN_GROUPS, RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
 import { RaftNode } from '../../member/raft-node.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
-import { HostTables } from '../../tables/host-tables.ts';
+import { HostTables, tablesOfHosts } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import { fromJson } from '../base/json.ts';
 import type { History } from '../cluster/history.ts';
@@ -132,7 +132,7 @@ async function dataOf(host: RaftHost, createdMs: number, allowMissing: boolean) 
   // A host that has neither group is outside their cluster. If it opened one, it would found that again.
   const isInCluster = host.hasGroup(DIRECTORY) || host.hasGroup(SHARED_GROUP);
   const mayOpen = (name: string) => isInCluster && names.includes(name);
-  if (mayOpen(SHARED_GROUP)) groups.set(SHARED_GROUP, await host.sharedNode());
+  if (mayOpen(SHARED_GROUP)) groups.set(SHARED_GROUP, await host.openSharedGroup());
   for (const [name, node] of host.openNodes) if (!name.startsWith(OWN_GROUPS)) groups.set(name, node);
   const isMissing = (name: string) =>
     name.startsWith(OWN_GROUPS)
@@ -140,7 +140,8 @@ async function dataOf(host: RaftHost, createdMs: number, allowMissing: boolean) 
       : !groups.has(name);
   const missing = names.filter(isMissing);
   if (!mayOpen(DIRECTORY)) return { groups, missing, tables: [], directory: null };
-  const tables = await HostTables.of(host);
+  // A backup is no use of the internal groups, or the next one would need them.
+  const tables = tablesOfHosts.get(host) ?? (await HostTables.of(host));
   const directory = await markOfTables(tables, createdMs);
   const records = [...tables.directory.tables].filter(([, record]) => !record.isDropped && !record.restoring);
   return { groups, missing, directory, tables: records.map(([name]) => new Table(tables, name)) };
@@ -150,7 +151,7 @@ async function dataOf(host: RaftHost, createdMs: number, allowMissing: boolean) 
  * A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none.
  */
 async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<readonly string[]> {
-  const { id, links, storedGroups } = host;
+  const { id, links, groupsToBackUp } = host;
   const ask = (peer: NodeId) =>
     links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, (cause: unknown) => {
       // An earlier release refuses the call.
@@ -162,7 +163,7 @@ async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<r
       );
     });
   const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));
-  return [...new Set([...storedGroups, ...(others.flat() as string[])])];
+  return [...new Set([...groupsToBackUp, ...(others.flat() as string[])])];
 }
 
 function missingGroups(host: string, names: readonly string[]) {

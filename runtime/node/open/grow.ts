@@ -20,6 +20,20 @@ export function throwIfNothingToGrow({
   );
 }
 
+/** The options with which each node was opened. */
+export const growOptions = new WeakMap<RaftNode, { readonly peers: object; readonly grow?: boolean }>();
+
+/** For the status of a sole member whose `peers` wait in vain to be added. Otherwise false. */
+export function growProblem(node: RaftNode): string | false {
+  const { peers = {}, grow } = growOptions.get(node) ?? {};
+  const [own, ...members] = node.status().configuration.addresses;
+  const others = Object.keys(peers).filter((id) => id !== node.id);
+  if (own?.id !== node.id || members.length > 0 || others.length === 0) return false;
+  const fact = `${node.id} is the only member, although its peers list ${others.join(', ')}.`;
+  if (grow) return `${fact} The option grow is only for a standalone node. Run add-member, or correct peers.`;
+  return own.address === '' && `${fact} To add them, open it with grow: true.`;
+}
+
 /**
  * Adds the peers. Only a standalone node lacks its own address, and the same entry records it. So this takes
  * effect once, and never adds a member again that was removed since. Rejects like `reconfigure`.

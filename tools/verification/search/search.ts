@@ -92,11 +92,9 @@ const PATH_SHARE = 0.2;
 /** The runs of each model per round, which take a few milliseconds, and if the edit is in its chart. */
 const MODEL_RUNS = 50;
 const EDITED_MODEL_RUNS = 400;
-/**
- * The same for admission, whose runs are ten times as long. Without a cluster to search, it gets the above.
- */
-const ADMISSION_RUNS = 15;
-const EDITED_ADMISSION_RUNS = 100;
+/** The same for admission, whose runs are longer. Without a cluster to search, it gets the above. */
+const ADMISSION_RUNS = 50;
+const EDITED_ADMISSION_RUNS = 300;
 /** Until this many divergences are known, half of the phases with an affected transition are compared. */
 const WANTED_DIVERGENCES = 300;
 /** The first phases that take an affected transition are all compared, up to this many. */

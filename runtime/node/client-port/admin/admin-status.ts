@@ -9,6 +9,7 @@ import { tablesOfHosts } from '../../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../../tables/tables-status.ts';
 import type { History } from '../../cluster/history.ts';
 import { historyKeepers } from '../../data-directory/history-keeper.ts';
+import { growProblem } from '../../open/grow.ts';
 import { actorProblems } from './actor-calls.ts';
 import { healthOfMembers } from './member-health.ts';
 
@@ -64,7 +65,8 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
   }
   const health = await healthOfMembers(node);
   const status = statusOf(node);
-  return { ...status, problems: [...ofStore, ...memberProblems(status, health, rejections)] };
+  const problems = [...ofStore, ...memberProblems(status, health, rejections), growProblem(node)];
+  return { ...status, problems: problems.filter((problem) => problem !== false) };
 }
 
 const FULL =

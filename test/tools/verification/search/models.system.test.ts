@@ -14,6 +14,7 @@ import { machines } from '../../../../tools/paths/machines.ts';
 import { type LoadedModules, loadEdited } from '../../../../tools/verification/bugs/edited-modules.ts';
 import { touchesChart, withGenerated } from '../../../../tools/verification/bugs/regenerate.ts';
 import { admissionModel } from '../../../../tools/verification/search/models/admission-model.ts';
+import { admissionSteps } from '../../../../tools/verification/search/models/admission-steps.ts';
 import { diskModel } from '../../../../tools/verification/search/models/disk-model.ts';
 import { forcedClusterModel } from '../../../../tools/verification/search/models/forced-cluster-model.ts';
 import { lockModel } from '../../../../tools/verification/search/models/lock-model.ts';
@@ -88,7 +89,9 @@ it('every edit applies to the spec', () => {
 });
 
 it('every lemma is broken by one of the edits', () => {
-  const ids = [lockSafety, lostDisks, forcedClusters].flatMap(({ lemmas }) => lemmas.map(({ id }) => id));
+  const ids = [lockSafety, lostDisks, forcedClusters, admissionSteps].flatMap(({ lemmas }) =>
+    lemmas.map(({ id }) => id),
+  );
 
   expect(modelEdits.map(({ expected }) => expected)).toEqual(expect.arrayContaining(ids));
 });
@@ -98,6 +101,8 @@ it.each([
   ['a job is not told to end', 'lock'],
   ['a shared request joins an exclusive holder', 'lock'],
   ['all jobs get one token', 'fencingToken'],
+  ['a server that waits campaigns', 'secondCluster'],
+  ['a wiped member is invited', 'wipedDisk'],
   ['the log is counted', 'forcedCluster'],
   ['a late cancellation activates the target', 'migration'],
 ])('the search goes on from a broken lemma to a safety violation: %s', async (name, id) => {

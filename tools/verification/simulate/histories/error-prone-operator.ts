@@ -45,6 +45,7 @@ export class ErrorProneOperator {
     this.#members = machines.slice(0, SIZE);
     this.#program = program;
     this.#random = program.world.random.fork('operator');
+    for (const machine of machines) machine.onMismatch = (detail) => this.#expectReply(machine, detail);
   }
 
   async run(): Promise<void> {
@@ -136,7 +137,7 @@ export class ErrorProneOperator {
       next.install(setupOf(next, members, true));
       next.switchOn();
       await this.#addMembers([...members, old]);
-      old.mayStop = true;
+      old.slip = 'removed';
       await this.#until('use', `${old.address} is not removed.`, async () => {
         const status = await this.ledger.ask<AdminStatus>([...members, old], {
           command: 'status',
@@ -147,17 +148,17 @@ export class ErrorProneOperator {
         return !isMember;
       });
       this.#members = members;
-      await this.#pause(false);
+      await this.#pause();
       // Only a member that sees it go forgets its disk.
       if (this.#random.chance(0.8)) old.switchOff();
-      await this.#pause(false);
+      await this.#pause();
     }
     for (const machine of [...this.#members, ...removed]) machine.switchOff();
     survivor.switchOn();
     await this.#pause(false);
     for (const machine of removed) {
       machine.install(machine.setup as Setup);
-      machine.mayStop = true;
+      machine.slip = 'removedAndWiped';
       machine.switchOn();
     }
     await this.#expectOneCluster(removed, 0);
@@ -170,13 +171,13 @@ export class ErrorProneOperator {
   async #force(): Promise<void> {
     this.#note('force all');
     for (const machine of this.#machines) machine.switchOff();
-    await this.#pause(false);
+    await this.#pause();
     // The survivor may lack the latest writes.
     this.ledger.tokens.length = 0;
     const isTogether = this.#random.chance(0.5);
     for (const machine of this.#random.sample(this.#members, SIZE)) {
       machine.setup = { ...(machine.setup as Setup), forceNewCluster: true };
-      machine.mayStop = true;
+      machine.slip = 'forced';
       machine.switchOn();
       if (!isTogether) await this.#pause(false);
     }
@@ -193,7 +194,7 @@ export class ErrorProneOperator {
     for (const machine of this.#random.sample(this.#members, SIZE)) {
       machine.install(machine.setup as Setup, file);
       machine.switchOn();
-      await this.#pause(false);
+      await this.#pause();
     }
     await this.#expectService();
   }
@@ -204,11 +205,16 @@ export class ErrorProneOperator {
     this.#note(`wipe ${founder.address}`);
     if (this.#random.chance(0.5)) for (const machine of this.#members) machine.switchOff();
     founder.install(founder.setup as Setup);
-    founder.mayStop = true;
+    founder.slip = 'wiped';
     founder.switchOn();
     await this.#pause();
     for (const machine of this.#members) machine.switchOn();
     await this.#expectService(this.#members.filter((machine) => machine !== founder));
+    if (!founder.hasStopped) return;
+    // It was told of its loss, and must remember that while nobody can tell it again.
+    for (const machine of this.#members) machine.switchOff();
+    founder.switchOn();
+    await this.#expectOneCluster([founder], 0);
   }
 
   async #restore(): Promise<Buffer> {
@@ -222,7 +228,7 @@ export class ErrorProneOperator {
     const slipped = random.sample(members, random.below(SIZE));
     const install = (machine: SiteMachine, backup: Buffer | null) => {
       machine.install(setupOf(machine, members), backup);
-      machine.mayStop = backup === null;
+      machine.slip = backup === null ? 'wiped' : null;
     };
     this.#note(
       `restore on ${members.map(({ address }) => address)}, with slips on ${slipped.map(({ address }) => address)}`,
@@ -299,6 +305,23 @@ export class ErrorProneOperator {
       );
   }
 
+  /** Both sides report, unless one of them crashes first. */
+  #expectReply(reporter: SiteMachine, detail: string): void {
+    const { world } = this.#program;
+    const peer = this.#machines.find((machine) => detail.includes(` at ${addressOf(machine)} `));
+    if (peer?.life == null) return;
+    const lives = [reporter.life, peer.life];
+    world.timeline.after(STEP_TICKS, null, () => {
+      if (reporter.life === lives[0] && peer.life === lives[1] && !peer.hasReported)
+        world.fail(
+          'silent',
+          peer.address,
+          `It says nothing, although ${reporter.address} reports: ${detail}`,
+        );
+    });
+  }
+
+  /** Without crashes where servers must meet: the manual promises nothing for those that never do. */
   async #pause(hasCrashes = true): Promise<void> {
     this.#hasCrashes = hasCrashes;
     await this.#program.sleep(this.#random.between(STEP_TICKS, 2 * STEP_TICKS));

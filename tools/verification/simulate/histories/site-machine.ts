@@ -24,6 +24,12 @@ export interface Setup {
 
 const BACKUP = resolve('/restore.backup');
 const RESTART_TICKS = 500;
+const STOPS = {
+  wiped: /LostDataError/,
+  removed: /HostRemovedError/,
+  removedAndWiped: /LostDataError|HostRemovedError/,
+  forced: /is being forced too|continues this data already/,
+};
 
 export class SiteMachine extends SimulatedMachine {
   /** Null until the machine is first used. */
@@ -32,11 +38,14 @@ export class SiteMachine extends SimulatedMachine {
   member: RaftNode | RaftHost | null = null;
   /** False while the machine is switched off. */
   isWanted = false;
-  /**
-   * True if it has started with an empty directory by mistake, is removed or is forced. Only then may it
-   * stop.
-   */
-  mayStop = false;
+  /** What the operator has done to it. It may stop only with the error that belongs to that. */
+  slip: keyof typeof STOPS | null = null;
+  /** Whether it has stopped since it was installed. */
+  hasStopped = false;
+  /** Whether this process has said that it refuses a peer, or is refused. */
+  hasReported = false;
+  /** Called with the text of each report that a peer is of another cluster. */
+  onMismatch: (detail: string) => void = () => {};
   readonly #world: World<HostsPlan>;
   #hasBackup = false;
 
@@ -51,7 +60,8 @@ export class SiteMachine extends SimulatedMachine {
     for (const files of [this.drive.names, this.drive.syncedNames, this.drive.unsynced]) files.clear();
     if (backup !== null) this.drive.put(BACKUP, backup);
     this.#hasBackup = backup !== null;
-    this.mayStop = false;
+    this.slip = null;
+    this.hasStopped = false;
     this.setup = setup;
   }
 
@@ -62,7 +72,9 @@ export class SiteMachine extends SimulatedMachine {
     const { life } = this;
     const exit = (cause: unknown) => {
       if (this.life !== life) return;
-      if (!this.mayStop) this.#world.fail('stopped', this.address, String(cause));
+      const text = `${cause} ${Object(cause).cause ?? ''}`;
+      if (this.slip === null || !STOPS[this.slip].test(text)) this.#world.fail('stopped', this.address, text);
+      this.hasStopped = true;
       this.restart();
     };
     this.#open(environment, this.setup, exit).then((member) => {
@@ -83,6 +95,13 @@ export class SiteMachine extends SimulatedMachine {
   override crash(): void {
     super.crash();
     this.member = null;
+    this.hasReported = false;
+  }
+
+  #noteProblem({ kind, detail }: { readonly kind: string; readonly detail: string }): void {
+    const isMismatch = kind === 'otherHistory' || kind === 'otherFounders';
+    this.hasReported ||= isMismatch || kind === 'lostData';
+    if (isMismatch) this.onMismatch(detail);
   }
 
   async #open(environment: Environment, setup: Setup, onFailure: (cause: unknown) => void) {
@@ -95,7 +114,7 @@ export class SiteMachine extends SimulatedMachine {
       dataDir: DATA_DIRECTORY,
       clusterToken: 'simulated',
       clients: { listen: `${this.address}:${PORTS.clients}`, admin: { secrets: [ADMIN_SECRET] } },
-      onProblem: () => undefined,
+      onProblem: this.#noteProblem.bind(this),
       onFailure,
     };
     return await (this.#world.plan.slips?.isOnNodes ? openNodeIn : openHostIn)(environment, options);

@@ -37,6 +37,7 @@ export const calledBySearch = [
   'requestHasTurn',
   'roundIsConfirmed',
   'savedConfigurations',
+  'mayCampaign',
   'takesMessage',
   'timerLengthMs',
   'withAcknowledged',

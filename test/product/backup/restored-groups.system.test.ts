@@ -1,0 +1,88 @@
+/** Restored hosts whose program uses only groups of its own. */
+
+import { expect, it } from 'vitest';
+import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
+import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { backUp } from '../../../runtime/node/backup/back-up.ts';
+import { openTable } from '../../../runtime/tables/table.ts';
+import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { LibraryCluster, newFile } from './library-cluster.ts';
+
+const onlyGroups = { machines: undefined, clients: undefined, joinExisting: false } as never;
+const pay = (store: Parameters<typeof openMap>[0]) =>
+  whenPossible(() => openMap(store, 'paid').set('order', 1));
+
+/** Opens all founders, and the group on its members. Returns the first of those. */
+async function start(cluster: LibraryCluster, members: readonly string[]) {
+  const hosts = await Promise.all(cluster.founders.map((id) => cluster.host(id, onlyGroups)));
+  const [host, ...others] = hosts.filter(({ id }) => members.includes(id)) as [RaftHost, ...RaftHost[]];
+  const open = (each: RaftHost) => each.openGroup('orders', { members });
+  const [group] = await Promise.all([open(host), ...others.map(open)]);
+  return { host, others, group };
+}
+
+async function backupOf(...members: readonly string[]): Promise<string> {
+  const { host, group } = await start(await LibraryCluster.prepare(...members), members);
+  const file = newFile();
+  await pay(group);
+  await whenPossible(() => backUp(host, file));
+  return file;
+}
+
+it.each([
+  ['one of its members remains', ['d', 'x'], ['d', 'e']],
+  ['all ids are new', ['x', 'y'], ['a', 'e']],
+])(
+  'a group that a minority of the hosts runs gets a leader and its voters if %s',
+  async (_, old, members) => {
+    const cluster = await LibraryCluster.restored(await backupOf(...old), 'a', 'b', 'c', 'd', 'e');
+
+    const { group } = await start(cluster, members);
+
+    expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBe(1);
+    await expect.poll(() => group.status().committedConfiguration.voters).toEqual(members);
+    expect(cluster.problems.join()).toContain(`"orders" has lost a member. Open it on ${members[0]}.`);
+  },
+);
+
+/** a and b are restored, and `use` runs on b. Then c replaces b in the group, and a restarts. */
+async function replaceAfter(use: (host: RaftHost) => unknown) {
+  const file = await backupOf('a', 'b');
+  const cluster = await LibraryCluster.restored(file, 'a', 'b');
+  const { host, others, group } = await start(cluster, ['a', 'b']);
+  await Promise.all(others.map(use));
+  const options = {
+    ...(onlyGroups as object),
+    peers: { a: cluster.addressOf('a'), c: cluster.addressOf('c') },
+  };
+  await whenPossible(() =>
+    group.reconfigure([{ kind: 'addFutureVoter', id: 'c', address: options.peers.c }]),
+  );
+  const added = await cluster.host('c', options);
+  await pay(await added.openGroup('orders', { joinExisting: true }));
+  await whenPossible(() => group.reconfigure([{ kind: 'remove', id: 'b' }]));
+  await Promise.all([host, ...others].map((each) => each.close()));
+  const kept = await cluster.host('a', options);
+  await pay(await kept.openGroup('orders'));
+  await expect.poll(() => added.links.isReachable('a' as never)).toBe(true);
+  return { file, kept, added };
+}
+
+it('they keep their backups when the internal groups have lost their quorum', async () => {
+  const { file, kept, added } = await replaceAfter(() => undefined);
+
+  for (const host of [kept, added]) expect(await backUp(host, file)).toMatchObject({ missing: [] });
+});
+
+it.each([
+  ['a map', pay],
+  [
+    'a table',
+    (host: RaftHost) => openTable(host, 'rows', { splitBy: 'hash' }).then((table) => table.set('row', 1)),
+  ],
+])('their backups do not leave out %s that another host has written', async (_, use) => {
+  const { file, kept, added } = await replaceAfter(use);
+
+  await expect(backUp(added, file)).rejects.toThrow(/these groups are not open there/);
+  await expect(backUp(kept, file)).rejects.toMatchObject({ outcome: 'refused' });
+});

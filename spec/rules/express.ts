@@ -9,6 +9,9 @@ import type { HeartbeatRequested } from '../events.ts';
 import type { PeerMessage } from '../messages.ts';
 import type { ServerState } from '../state.ts';
 
+/** Enough for the leader's time, or the response to a shard's probe. Large results would delay heartbeats. */
+const MAX_EXPRESS_PAYLOAD_BYTES = 64;
+
 /** True if the message belongs on the express connection. @paper §5.6 */
 export function travelsExpress(message: PeerMessage): boolean {
   switch (message.type) {
@@ -21,7 +24,7 @@ export function travelsExpress(message: PeerMessage): boolean {
     case 'ForwardRequest':
       return message.kind !== 'command';
     case 'ForwardResponse':
-      return message.outcome === 'done' && message.payload.length === 0;
+      return message.payload.length <= MAX_EXPRESS_PAYLOAD_BYTES;
     default:
       return true;
   }

@@ -94,3 +94,15 @@ test('votes and requests for a read index travel express, and entries and comman
   expect(express.filter(travelsExpress)).toEqual(express);
   expect(inOrder.filter(travelsExpress)).toEqual([]);
 });
+
+test.each([
+  ['done', 0, true],
+  ['done', 64, true],
+  ['done', 65, false],
+  ['notLeader', 0, true],
+  ['queueFull', 0, true],
+])('a response "%s" with %i bytes travels express: %s (§5.6)', (outcome, bytes, isExpress) => {
+  const response = { type: 'ForwardResponse', outcome, payload: new Uint8Array(bytes) } as PeerMessage;
+
+  expect(travelsExpress(response)).toBe(isExpress);
+});

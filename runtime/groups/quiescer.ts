@@ -109,15 +109,15 @@ export class Quiescer {
     this.#lastIndexes.set(group, state === null ? -1 : lastLogIndex(state));
     if (state === null || before !== lastLogIndex(state)) return;
     const connected = [...state.followers.keys()].filter((id) => this.#links.isReachable(id));
-    if (leaderMayRest(state, connected)) void this.#quiesce({ name, ...group }, state, connected);
+    if (leaderMayRest(state, connected)) this.#quiesce({ name, ...group }, state, connected);
   }
 
   /** The leader quiesces first, because a further heartbeat would wake the followers again. */
-  async #quiesce(
+  #quiesce(
     { name, node, clock }: OpenGroup & { readonly name: string },
     state: ServerState,
     connected: readonly NodeId[],
-  ): Promise<void> {
+  ): void {
     clock.quiesce();
     this.#quiescedPeers.set(node, { name, hosts: new Set(state.followers.keys()) });
     const request: QuiesceRequest = {
@@ -127,12 +127,12 @@ export class Quiescer {
       lastIndex: lastLogIndex(state),
     };
     const call = bytesOfText(JSON.stringify(request));
-    const responses = await Promise.allSettled(
-      connected.map((id) => this.#links.calls.call(id, 'quiesce', call)),
-    );
-    // A follower that stays awake would miss the heartbeats and start an election.
-    if (!responses.every((response) => response.status === 'fulfilled' && response.value[0] === YES[0]))
-      clock.wake();
+    // A follower that stays awake misses the heartbeats, and may start an election before the others respond.
+    for (const id of connected)
+      this.#links.calls.call(id, 'quiesce', call).then(
+        (response) => response[0] === YES[0] || clock.wake(),
+        () => clock.wake(),
+      );
   }
 
   #onQuiesceRequest(request: QuiesceRequest): Uint8Array {

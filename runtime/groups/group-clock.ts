@@ -12,6 +12,7 @@ export class GroupClock implements Clock {
   readonly #timers: PausableTimer[] = [];
   /** Null while the group is awake. */
   #quiescedSinceMs: number | null = null;
+  #totalQuiescedMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -25,14 +26,19 @@ export class GroupClock implements Clock {
     return this.#clock.nowMs();
   }
 
+  /** The time for the deadlines of timers. It stops while the group is quiesced, unlike that of leases. */
+  timerMs(): number {
+    return (this.#quiescedSinceMs ?? this.nowMs()) - this.#totalQuiescedMs;
+  }
+
   recentDelayMs(): number {
     return this.#clock.recentDelayMs?.() ?? 0;
   }
 
   startTimer(delayMs: number, fire: () => void): RunningTimer {
     this.wake();
-    const timer = new PausableTimer(this.#timers, this.nowMs() + delayMs, fire);
-    timer.run(this.#clock);
+    const timer = new PausableTimer(this.#timers, this.timerMs() + delayMs, fire);
+    timer.run(this.#clock, delayMs);
     return timer;
   }
 
@@ -50,17 +56,14 @@ export class GroupClock implements Clock {
   /** Resumes each timer with the time that it had left. */
   wake(): void {
     if (this.#quiescedSinceMs === null) return;
-    const quiescedMs = this.nowMs() - this.#quiescedSinceMs;
+    this.#totalQuiescedMs += this.nowMs() - this.#quiescedSinceMs;
     this.#quiescedSinceMs = null;
-    for (const timer of this.#timers) {
-      timer.dueMs += quiescedMs;
-      timer.run(this.#clock);
-    }
+    for (const timer of this.#timers) timer.run(this.#clock, timer.dueMs - this.timerMs());
   }
 }
 
 class PausableTimer implements RunningTimer {
-  dueMs: number;
+  readonly dueMs: number;
   /** The group's active timers. This timer is at index `#position` until it fires or is canceled. */
   readonly #timers: PausableTimer[];
   #position: number;
@@ -76,8 +79,8 @@ class PausableTimer implements RunningTimer {
     timers.push(this);
   }
 
-  run(clock: Clock): void {
-    this.#running = clock.startTimer(Math.max(0, this.dueMs - clock.nowMs()), () => {
+  run(clock: Clock, delayMs: number): void {
+    this.#running = clock.startTimer(Math.max(0, delayMs), () => {
       this.#remove();
       this.#fire();
     });

@@ -9,7 +9,7 @@ const NOT_RUNNING = Number.POSITIVE_INFINITY;
  * is re-armed if it fires before the deadline.
  */
 class ChartTimer {
-  readonly #clock: Clock;
+  readonly #clock: Clock & { timerMs?(): number };
   readonly #expire: () => void;
   readonly #stretch: () => number;
   #startMs = 0;
@@ -29,7 +29,7 @@ class ChartTimer {
   }
 
   start(delayMs: number): void {
-    this.#startMs = this.#clock.nowMs();
+    this.#startMs = this.#nowMs();
     this.#lengthMs = delayMs;
     this.#deadlineMs = this.#startMs + delayMs;
     if (this.#alarm !== null && this.#alarmMs <= this.#deadlineMs) return;
@@ -48,9 +48,14 @@ class ChartTimer {
     this.#alarm = null;
   }
 
+  /** If quiesced time counted, a follower would wake with its election timeout spent. */
+  #nowMs(): number {
+    return this.#clock.timerMs?.() ?? this.#clock.nowMs();
+  }
+
   #setAlarm(): void {
     this.#alarmMs = this.#deadlineMs;
-    const delayMs = Math.max(0, this.#deadlineMs - this.#clock.nowMs());
+    const delayMs = Math.max(0, this.#deadlineMs - this.#nowMs());
     this.#alarm = this.#clock.startTimer(delayMs, () => {
       // After a process pause, handle the queued heartbeats first. They may restart this timer, which avoids
       // a needless election.
@@ -64,7 +69,7 @@ class ChartTimer {
     if (this.#deadlineMs === NOT_RUNNING) return;
     // Stretch only now, so that a delay of this very alarm counts.
     this.#deadlineMs = this.#startMs + this.#lengthMs * this.#stretch();
-    if (this.#deadlineMs > this.#clock.nowMs()) return this.#setAlarm();
+    if (this.#deadlineMs > this.#nowMs()) return this.#setAlarm();
     this.#deadlineMs = NOT_RUNNING;
     this.#expire();
   }

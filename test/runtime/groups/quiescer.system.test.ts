@@ -6,6 +6,7 @@ import type { HostTransport } from '../../../runtime/groups/host-transport.ts';
 import { Quiescer } from '../../../runtime/groups/quiescer.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
+import { TimersOfChart } from '../../../runtime/raft/effects/timers-of-chart.ts';
 import { eventually } from '../../product/server/eventually.ts';
 import { Journal, proposeText } from '../../product/server/opened-nodes.ts';
 import { settled } from '../../spec/paper/settled-leader.ts';
@@ -29,6 +30,28 @@ describe('a quiesced clock', () => {
     expect([resting.isQuiesced, fired]).toEqual([false, ['second']]);
     clock.advance(50);
     expect(fired).toEqual(['second', 'first']);
+  });
+
+  it('keeps the remaining time of an election timeout that a heartbeat has restarted', () => {
+    const time = new VirtualClock();
+    const clock = new GroupClock(time);
+    const expiredMs: number[] = [];
+    const timers = new TimersOfChart(
+      clock,
+      { election: 400 },
+      (ms) => ms,
+      () => expiredMs.push(time.nowMs()),
+    );
+    timers.start('election');
+    time.advance(390);
+    timers.start('election');
+
+    clock.quiesce();
+    time.advance(5000);
+    clock.wake();
+    time.advance(1000);
+
+    expect(expiredMs).toEqual([390 + 5000 + 400]);
   });
 });
 
@@ -68,6 +91,19 @@ describe('the leader of a group', () => {
     await pass(2);
 
     expect(clock.isQuiesced).toBe(rests);
+  });
+
+  it.each([
+    ['refusal', async () => Uint8Array.of(0)],
+    ['lost call', () => Promise.reject(new OutcomeUnknownError('No answer.'))],
+  ])('wakes at the first %s, while another follower has not responded', async (_, respond) => {
+    const { clock, calls, pass } = restingLeader(() =>
+      calls.length === 1 ? new Promise(() => {}) : respond(),
+    );
+
+    await pass(2);
+
+    expect([calls, clock.isQuiesced]).toEqual([['quiesce n2', 'quiesce n3'], false]);
   });
 
   it('that is closed while quiesced wakes the followers, and retries a call that is lost', async () => {

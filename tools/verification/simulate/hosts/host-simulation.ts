@@ -15,6 +15,7 @@ import { DeployClients } from '../deploys/deploy-clients.ts';
 import { Programs } from '../deploys/programs.ts';
 import { HistoriesRun } from '../histories/histories-run.ts';
 import { joinOutcomes, type Outcome } from '../run-outcome.ts';
+import { SlowPrograms } from '../slow/slow-programs.ts';
 import { SlowRun } from '../slow/slow-run.ts';
 import { type TraceSink, World } from '../world.ts';
 import { ClientProgram } from './client-program.ts';
@@ -113,7 +114,7 @@ class HostsRun {
     const owners = new ShardOwners(world, (id) => tableOf(hosts, id));
     const groups = new WatchedGroups({ world, hosts, tracedGroup, onGroup: (group) => owners.follow(group) });
     const wires = new SimulatedWires(world);
-    const programs = plan.deploys && !plan.slow ? new Programs(world, groups) : null;
+    const programs = plan.deploys && new (plan.slow ? SlowPrograms : Programs)(world, groups);
     const backup = restored?.check.files ?? [];
     const dependencies: HostDependencies = { world, wires, hosts, groups, owners, programs, backup };
     for (const number of plan.hosts.keys()) hosts.push(new SimulatedHost(number, dependencies));
@@ -132,7 +133,7 @@ class HostsRun {
     this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
     this.#sharedClients = new SharedClients(workload, client);
     this.#actors = programs && new (plan.hasBank ? BankClients : ActorClients)(workload);
-    if (programs !== null && !plan.hasBank) new DeployClients(workload, programs, client);
+    if (programs !== null && !plan.hasBank && !plan.slow) new DeployClients(workload, programs, client);
     this.#promises = new Promises(dependencies);
     this.#slow = plan.slow && new SlowRun(dependencies, plan.slow);
     workload.repeat(
@@ -204,12 +205,16 @@ class HostsRun {
     const call = program.call('status', () => tablesStatus(program.host));
     const outcome = await this.#finish(call, 'There is no status.');
     const { isSettled = false, problems = [] } = typeof outcome === 'object' ? outcome.result : {};
-    // A host that is gone, but was never removed, needs the operator's attention.
-    const count = (kind: string) =>
-      this.#world.plan.life?.steps.filter((step) => step.kind === kind).length ?? 0;
-    const lost = count('lose') - count('remove');
+    const lost = this.#lostCount;
     if (problems.length !== lost || isSettled !== (lost === 0))
       this.#world.fail('status', program.id, `With ${lost} lost hosts: ${JSON.stringify(outcome)}`);
+  }
+
+  /** A host that is gone, but was never removed, needs the operator's attention. */
+  get #lostCount(): number {
+    const count = (kind: string) =>
+      this.#world.plan.life?.steps.filter((step) => step.kind === kind).length ?? 0;
+    return count('lose') - count('remove');
   }
 
   async #recover(): Promise<void> {
@@ -256,16 +261,14 @@ class HostsRun {
       this.#world.fail('use', program.id, problem);
   }
 
-  /** The actors finish, and `admin status` finds no fault where there is none. */
+  /** The actors finish, and `admin status` reports nothing but the hosts that are lost. */
   async #checkHealth(): Promise<void> {
     const [program] = this.#programs;
     if (program?.release.usesShared !== true) return;
     if (this.#actors !== null) await this.#finish(this.#actors.finish(program), 'An actor does not finish.');
-    const { life, quotaBytes } = this.#world.plan;
-    if (quotaBytes !== null || life?.steps.some(({ kind }) => kind === 'lose')) return;
     const problems = await this.#finish(this.#promises.checkStatus(this.#client), 'There is no status.');
-    if (problems?.length !== 0)
-      this.#world.fail('status', null, `Without a fault, it has ${JSON.stringify(problems)}.`);
+    if (problems?.length !== this.#lostCount)
+      this.#world.fail('status', null, `With ${this.#lostCount} lost hosts: ${JSON.stringify(problems)}`);
   }
 
   /** Restarts all hosts gracefully. Each must then read the same data as before. */

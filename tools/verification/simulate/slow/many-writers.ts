@@ -4,7 +4,7 @@ import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { SharedStore } from '../../../../runtime/member/shared-store.ts';
 import type { HostProgram } from '../hosts/host-program.ts';
-import type { HostDependencies } from '../hosts/simulated-host.ts';
+import type { HostDependencies, SimulatedHost } from '../hosts/simulated-host.ts';
 import type { WatchedGroup } from '../hosts/watched-groups.ts';
 import { IMPORT, keepsLocks, type SlowPlan } from './slow-plan.ts';
 
@@ -13,7 +13,7 @@ const PAYLOAD_BYTES = IMPORT.values * IMPORT.valueBytes;
 export class ManyWriters {
   readonly #dependencies: HostDependencies;
   readonly #group: WatchedGroup;
-  #pendingCount = IMPORT.values;
+  pendingCount = IMPORT.values;
   #releaseLock = () => {};
 
   constructor(dependencies: HostDependencies, group: WatchedGroup) {
@@ -22,8 +22,8 @@ export class ManyWriters {
   }
 
   /** A bystander takes a lock, and then the writers begin. */
-  start(plan: SlowPlan): void {
-    const { world, hosts } = this.#dependencies;
+  start(plan: SlowPlan, hosts: readonly SimulatedHost[]): void {
+    const { world } = this.#dependencies;
     const random = world.random.fork('writers');
     const anyProgram = () => random.pick(hosts).program as HostProgram;
     const holder = anyProgram();
@@ -45,7 +45,7 @@ export class ManyWriters {
         const seen = `It has sent ${bytes} bytes of commands to ${to}, for a payload of ${PAYLOAD_BYTES}.`;
         if (bytes > 2 * PAYLOAD_BYTES) this.#dependencies.world.fail('resent', id, seen);
       }
-    if (this.#pendingCount > 0) return `${this.#pendingCount} writes of the import have not ended.`;
+    if (this.pendingCount > 0) return `${this.pendingCount} writes of the import have not ended.`;
     this.#releaseLock();
     return null;
   }
@@ -64,7 +64,7 @@ export class ManyWriters {
         await map
           .set('key', value)
           .catch((error) => program.world.fail('import', program.id, `A write has failed: ${error}`));
-        this.#pendingCount -= 1;
+        this.pendingCount -= 1;
       });
   }
 

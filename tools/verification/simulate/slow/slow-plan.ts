@@ -28,7 +28,7 @@ export interface SlowPlan {
   /** The duration of each sync on a slow disk; 0 if there is none. */
   readonly syncTicks: number;
   readonly writerCount: number;
-  /** What happens at the end: many writers import, or the member that leads the first group fails. */
+  /** How the leader of the first group fails after the import. With `import`, it may be killed during it. */
   readonly ending: 'import' | 'kill' | 'slowDisk' | 'hungDisk';
 }
 
@@ -45,6 +45,8 @@ export const deadlinesOf = ({ roundTripTicks, syncTicks, slowDisks }: SlowPlan) 
     2 * roundTripTicks +
     Math.min(syncTicks, ONSET.syncTicks) +
     (slowDisks === 'all' ? 3 * syncTicks : 0),
+  // In addition to `read`: the request for the read index, and the follower's own first slow sync.
+  forwarding: 50 + roundTripTicks + Math.min(syncTicks, ONSET.syncTicks),
   // The hint, both rounds of votes, the first entry and the write take a round trip or two each. The votes
   // take four syncs, and the two entries up to two each, behind a compaction that takes two more.
   takeover: electionTimeoutMs / 4 + 8 * roundTripTicks + 10 * syncTicks,

@@ -1,7 +1,12 @@
 /** Runs one seed in which all members and links work, but slowly. See README.md. */
 
+import { defined } from '../../../../runtime/base/assert.ts';
+import { RequestTimeoutError } from '../../../../runtime/base/errors.ts';
+import type { MachineStore } from '../../../../runtime/member/machines/machine-store.ts';
+import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
+import { defaultRequestLimits } from '../../../../runtime/raft/requests/request-limits.ts';
 import { isLeader } from '../../../../spec/properties/cluster-view.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { HostProgram } from '../hosts/host-program.ts';
@@ -11,8 +16,10 @@ import type { WatchedGroup } from '../hosts/watched-groups.ts';
 import { Workload } from '../hosts/workload.ts';
 import { ManyWriters } from './many-writers.ts';
 import { deadlinesOf, IMPORT, LARGE_BYTES, MAX_SYNC_TICKS, ONSET, type SlowPlan } from './slow-plan.ts';
+import { notes } from './slow-programs.ts';
 
 const CALM_TICKS = 5000;
+const { requestTimeoutMs } = defaultRequestLimits;
 
 export class SlowRun {
   readonly #dependencies: HostDependencies;
@@ -43,11 +50,30 @@ export class SlowRun {
     this.#startClients();
     const { ticks, workTicks } = world.plan;
     await this.#await('L2', ticks + workTicks, workAfter(world.timeline.tick + ticks));
-    if (world.failure !== null) return;
-    if (this.#plan.ending !== 'import') return await this.#replaceLeader();
-    const writers = new ManyWriters(this.#dependencies, [...groups.byName.values()][0] as WatchedGroup);
-    writers.start(this.#plan);
+    if (world.failure === null) await this.#import(recovery);
+    if (world.failure === null && this.#plan.ending !== 'import') await this.#replaceLeader();
+  }
+
+  async #import(recovery: Recovery): Promise<void> {
+    const groups = [...this.#terms.keys()];
+    const writers = new ManyWriters(this.#dependencies, defined(groups[0]));
+    // Writes may fail if there is no leader for a request timeout.
+    const kills = this.#plan.ending === 'import' && deadlinesOf(this.#plan).takeover < requestTimeoutMs;
+    const old = this.#firstLeader;
+    const survivors = this.#dependencies.hosts.filter((host) => !kills || host !== old);
+    writers.start(this.#plan, survivors);
+    if (kills) {
+      const missingHalf = () => (writers.pendingCount > IMPORT.values / 2 ? writers.missing() : null);
+      await this.#await('import', IMPORT.maxTicks, missingHalf);
+      for (const group of groups) if (leaderOf(group)?.id === old.id) this.#terms.delete(group);
+      old.crashAndRestart();
+    }
     await this.#await('import', IMPORT.maxTicks, () => writers.missing() ?? recovery.missingWork());
+  }
+
+  get #firstLeader(): SimulatedHost {
+    const [group] = this.#terms.keys();
+    return defined(this.#dependencies.hosts.find(({ id }) => id === leaderOf(defined(group))?.id));
   }
 
   #slowDown({ drive }: SimulatedHost, syncTicks: number): void {
@@ -55,13 +81,14 @@ export class SlowRun {
     this.#dependencies.world.timeline.after(ONSET.ticks, null, () => Object.assign(drive, { syncTicks }));
   }
 
-  /** Calls may time out: a slow cluster promises only that its leaders stay, and respond to reads. */
   #startClients(): void {
     const { world, hosts } = this.#dependencies;
     const workload = new Workload(world, hosts);
+    const write = (program: HostProgram, make: () => Promise<unknown>) =>
+      program.call('write', () => make().catch((error) => world.fail('write', program.id, String(error))));
     const set = (key: string, bytes: number) => (program: HostProgram, random: SeededRandom) => {
       const map = openMap(nodeOf(program, random), 'map');
-      return program.call('set', () => map.set(key, 'x'.repeat(bytes)));
+      return write(program, () => map.set(key, 'x'.repeat(bytes)));
     };
     for (const key of ['a', 'b', 'c']) workload.repeat(key, 200, set(key, 10));
     // A burst fills the narrowest link for up to 8 s.
@@ -69,22 +96,44 @@ export class SlowRun {
       for (let left = random.pick([1, 2, 5]); left > 0; left -= 1)
         void set('z', LARGE_BYTES)(program, random);
     });
-    workload.repeat('reads', 100, async (program, random) => {
-      const node = nodeOf(program, random);
-      const [beganTick, isAtLeader] = [world.timeline.tick, node.status().leaderId === program.id];
-      await program.call('get', () => openMap(node, 'map').get('a'));
-      const ticks = world.timeline.tick - beganTick;
-      if (isAtLeader && ticks > deadlinesOf(this.#plan).read)
-        world.fail('read', program.id, `A read at the leader took ${ticks} ms.`);
-    });
+    if (world.plan.deploys !== null)
+      workload.repeat('typed', 200, (program) =>
+        write(program, () => openMachine(program.member, notes).commands.touch('a')),
+      );
+    workload.repeat('reads', 100, (program, random) => this.#read(program, random));
     workload.start(world.plan.ticks);
+  }
+
+  async #read(program: HostProgram, random: SeededRandom): Promise<void> {
+    const { world, groups } = this.#dependencies;
+    const [name, node] = random.pick([...program.openNodes]);
+    const leader = defined(leaderOf(defined(groups.byName.get(name))));
+    const isAtFollower = leader.id !== node.id;
+    const isTyped = node.hasTypedMachines && random.chance(0.5);
+    const comparesClocks = () => isTyped && !(node.sharedStore.local as MachineStore).time.isCurrent;
+    const { read, forwarding } = deadlinesOf(this.#plan);
+    const beganTick = world.timeline.tick;
+    let waitsForLog = comparesClocks();
+    // By then the leader has chosen the read index. A follower that lags must wait for its entries.
+    world.timeline.after(read, null, () => {
+      waitsForLog ||=
+        comparesClocks() || (isAtFollower && node.status().lastApplied < leader.state.commitIndex);
+    });
+    const get = () =>
+      isTyped ? openMachine(node, notes).queries.timeOf('a') : openMap(node, 'map').get('a');
+    await program.call('read', () =>
+      get().catch((error) => error instanceof RequestTimeoutError || world.fail('read', node.id, `${error}`)),
+    );
+    const ticks = world.timeline.tick - beganTick;
+    if (!waitsForLog && ticks > read + (isAtFollower ? forwarding : 0))
+      world.fail('read', node.id, `A read took ${ticks} ms. The leader is ${leader.id}.`);
   }
 
   /** Each group that the member leads must get a successor, and the others must keep their leaders. */
   async #replaceLeader(): Promise<void> {
     const { world, hosts } = this.#dependencies;
     const groups = [...this.#terms.keys()];
-    const old = hosts.find(({ id }) => id === leaderOf(groups[0] as WatchedGroup)?.id) as SimulatedHost;
+    const old = this.#firstLeader;
     const program = hosts.find((host) => host !== old)?.program as HostProgram;
     const pending = new Set(groups.filter((group) => leaderOf(group)?.id === old.id));
     const check = this.#plan.ending === 'kill' ? 'takeover' : 'transfer';

@@ -1,0 +1,84 @@
+/** Real nodes and hosts on the simulator's links, with 5 Mbit/s. A tick is a millisecond. */
+
+import { expect, it } from 'vitest';
+import { defined } from '../../../../runtime/base/assert.ts';
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
+import { defaultCompactionLimits } from '../../../../runtime/raft/raft-node-options.ts';
+import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
+import { drawDeploys } from '../../../../tools/verification/simulate/deploys/deploy-plan.ts';
+import { drawHostsPlan, type HostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { ShardOwners } from '../../../../tools/verification/simulate/hosts/shard-owners.ts';
+import { SimulatedHost } from '../../../../tools/verification/simulate/hosts/simulated-host.ts';
+import { SimulatedWires } from '../../../../tools/verification/simulate/hosts/simulated-wires.ts';
+import { WatchedGroups } from '../../../../tools/verification/simulate/hosts/watched-groups.ts';
+import { SlowPrograms } from '../../../../tools/verification/simulate/slow/slow-programs.ts';
+import { World } from '../../../../tools/verification/simulate/world.ts';
+
+/** It takes a link four seconds. */
+const DOCUMENT = 'x'.repeat(2_500_000);
+
+type Kind = 'hosts' | 'typed nodes';
+
+function planOf(kind: Kind): HostsPlan {
+  const plan = drawHostsPlan(1, 0, { slow: true });
+  const members = plan.hosts.slice(0, 3);
+  return {
+    ...plan,
+    hosts: members,
+    groups: kind === 'hosts' ? [{ name: 'documents', members, use: 'map' }] : [],
+    deploys: kind === 'hosts' ? null : { ...drawDeploys(new SeededRandom(1, 'nodes')), isOnNodes: true },
+    groupLimits: { compactionLimits: defaultCompactionLimits, batchLimits: {}, flowLimits: {} },
+    slow: { ...defined(plan.slow), roundTripTicks: 2 },
+    bytesPerTick: 625,
+  };
+}
+
+const files = (node: RaftNode) => openMap<string>(node, 'files');
+
+async function narrowCluster(kind: Kind) {
+  const world = new World(planOf(kind), null);
+  world.timeline.settlesAllPromises = true;
+  const hosts: SimulatedHost[] = [];
+  const groups = new WatchedGroups({ world, hosts, tracedGroup: '', onGroup: () => undefined });
+  const owners = new ShardOwners(world, () => undefined);
+  const programs = world.plan.deploys && new SlowPrograms(world, groups);
+  const wires = new SimulatedWires(world);
+  for (const number of world.plan.hosts.keys())
+    hosts.push(new SimulatedHost(number, { world, wires, hosts, groups, owners, programs, backup: [] }));
+  const pass = (ticks: number) => world.advance(ticks, world.plan.eagerTurns);
+  const ticksOf = async (call: Promise<unknown>) => {
+    const beganTick = world.timeline.tick;
+    let isSettled = false;
+    void Promise.allSettled([call]).then(() => (isSettled = true));
+    while (!isSettled && world.failure === null) await pass(1);
+    expect(world.failure).toBeNull();
+    await call;
+    return world.timeline.tick - beganTick;
+  };
+  for (const host of hosts) host.switchOn();
+  await pass(5000);
+  const nodes = hosts.flatMap(({ program }) => [...defined(program).openNodes.values()]);
+  await ticksOf(Promise.all(nodes.map((node) => files(node).set('note', ''))));
+  const leader = defined(nodes.find((node) => node.status().leaderId === node.id));
+  return { leader, followers: nodes.filter((node) => node !== leader), pass, ticksOf };
+}
+
+it('with a typed machine, a read at a follower does not wait behind a large write', async () => {
+  const { leader, followers, pass, ticksOf } = await narrowCluster('typed nodes');
+  void files(leader).set('document', DOCUMENT);
+  await pass(100);
+
+  const ticks = await ticksOf(files(defined(followers[0])).get('note'));
+
+  expect(ticks).toBeLessThan(50);
+});
+
+it('a leader that asks to quiesce stays in office while both followers upload a large value', async () => {
+  const { leader, followers, ticksOf } = await narrowCluster('hosts');
+  const { currentTerm } = leader.status();
+
+  await ticksOf(Promise.all(followers.map((node) => files(node).set(node.id, DOCUMENT))));
+
+  expect(leader.status()).toMatchObject({ currentTerm, leaderId: leader.id });
+});

@@ -52,7 +52,7 @@ export const slowBugs: readonly KnownBug[] = [
     id: 'timeouts-resend-writes',
     name: 'a command times out while the log advances, and its copy is appended too',
     why: 'The copies fill the link, so that all other commands time out as well.',
-    simulation: { mode: 'slow', check: 'resent', firstSeed: 6 },
+    simulation: { mode: 'slow', check: 'resent', firstSeed: 16 },
     changes: [
       { path: REQUESTS, from: 'if (!waits) return timeoutOf(request);', to: 'return timeoutOf(request);' },
       { path: REQUESTS, from: 'if (callId === undefined) return true;', to: 'return true;' },
@@ -63,7 +63,7 @@ export const slowBugs: readonly KnownBug[] = [
     id: 'window-ignores-the-link',
     name: 'each window has 4 MiB in flight',
     why: 'On a narrow link, the renewal of a lock waits behind the windows of all writers.',
-    simulation: { mode: 'slow', check: 'lock', firstSeed: 20 },
+    simulation: { mode: 'slow', check: 'lock', firstSeed: 22 },
     ...FIXED_WINDOW,
   },
 ];

@@ -1,6 +1,6 @@
-/** Commit 3375d153 sends no cards. Its clusters are upgraded, grown and rolled back while a client writes. */
+/** Released clusters, without and with cards, are upgraded, grown and rolled back while a client writes. */
 
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import * as current from '../../../runtime/entry-points/node.ts';
 import {
   buildReleasedProgram,
@@ -15,7 +15,7 @@ import { keysBelow, putKey } from '../server/gateway-client.ts';
 import { reconfigureUntil } from '../server/opened-nodes.ts';
 import { ProcessCluster } from '../server/process-cluster.ts';
 import { PROGRAM } from '../server/server-process.ts';
-import { sourceWithHistories } from './released-source.ts';
+import { sourceWithCards, sourceWithHistories } from './released-source.ts';
 
 type Build = 'released' | 'current';
 
@@ -32,13 +32,7 @@ interface Cluster {
 }
 
 const FOUNDERS = ['a', 'b', 'c'];
-const directory = newDirectory(afterAll);
 let released: { readonly library: typeof current; readonly binary: string };
-
-beforeAll(async () => {
-  const library = await import(await buildReleasedProgram(sourceWithHistories, directory, NODE_ENTRY_POINT));
-  released = { library, binary: await bundleProgram(directory, 'tools/command-line/main.ts') };
-});
 
 async function ofLibrary(kind: 'openNode' | 'openHost'): Promise<Cluster> {
   const addresses = await LibraryCluster.prepare(...FOUNDERS);
@@ -109,11 +103,25 @@ async function ofServers(): Promise<Cluster> {
   };
 }
 
-it.each([
-  ['nodes', () => ofLibrary('openNode')],
-  ['hosts', () => ofLibrary('openHost')],
-  ['servers', ofServers],
-])('%s of commit 3375d153 are upgraded one by one, get a member, and are rolled back', async (_, prepare) => {
+describe.each([
+  ['3375d153', sourceWithHistories],
+  ['8f76b3c7', sourceWithCards],
+])('commit %s', (_, source) => {
+  const directory = newDirectory(afterAll);
+
+  beforeAll(async () => {
+    const library = await import(await buildReleasedProgram(source, directory, NODE_ENTRY_POINT));
+    released = { library, binary: await bundleProgram(directory, 'tools/command-line/main.ts') };
+  });
+
+  it.each([
+    ['nodes', () => ofLibrary('openNode')],
+    ['hosts', () => ofLibrary('openHost')],
+    ['servers', ofServers],
+  ])('its %s are upgraded one by one, get a member, and are rolled back', upgradeAndRollBack);
+});
+
+async function upgradeAndRollBack(_: string, prepare: () => Promise<Cluster>) {
   const cluster = await prepare();
   const running = [...FOUNDERS];
   const acknowledged: (readonly [id: string, key: string])[] = [];
@@ -150,4 +158,4 @@ it.each([
   for (const id of running)
     expect(await cluster.keysAt(id)).toEqual(expect.arrayContaining(acknowledged.map(([, key]) => key)));
   expect(cluster.reports()).not.toMatch(/otherHistory|otherFounders|lostData|NodeStoppedError/);
-});
+}

@@ -8,7 +8,6 @@ import { runFlags } from './run-flags.ts';
 
 const ADVICE =
   'If the cause is repaired, expect this seed to pass. Otherwise find another seed that shows it';
-const OTHER_HISTORY = /refuse each other.* has a history without an id/;
 
 it.each([
   ['--slow --seed 5015', 'a lock expires while its member receives a snapshot', 'lock', /lost its lock/],
@@ -18,20 +17,15 @@ it.each([
     'import',
     /did not catch up with the leader before the deadline/,
   ],
-  [
-    '--deploys --seed 2023',
-    'a founder that is removed before the cluster has its id is reported as of another history',
-    'problem',
-    OTHER_HISTORY,
-  ],
-  [
-    '--tables --ticks 12000 --seed 10',
-    'a joining host learns the id before a founder does, and reports that one as of another history',
-    'problem',
-    OTHER_HISTORY,
-  ],
 ])('npm run simulate -- --runs 1 %s still fails: %s', async (flags, _cause, id, seen) => {
   const { failure } = await runFlags(flags);
 
   expect(failure, ADVICE).toMatchObject({ id, seen: expect.stringMatching(seen) });
+});
+
+it.each([
+  ['--deploys --seed 2023', 'a founder is removed before the cluster has its id'],
+  ['--tables --ticks 12000 --seed 10', 'a joining host learns the id before a founder does'],
+])('npm run simulate -- --runs 1 %s reports no other history: %s', async (flags) => {
+  expect((await runFlags(flags)).failure).toBeNull();
 });

@@ -12,8 +12,11 @@ import type { ServerState } from '../state.ts';
 /** Enough for the leader's time, or the response to a shard's probe. Large results would delay heartbeats. */
 const MAX_EXPRESS_PAYLOAD_BYTES = 64;
 
-/** True if the message belongs on the express connection. @paper §5.6 */
-export function travelsExpress(message: PeerMessage): boolean {
+/**
+ * True if the message belongs on the express connection. `isBulk` marks one of a burst, and is not sent.
+ * @paper §5.6
+ */
+export function travelsExpress(message: PeerMessage & { readonly isBulk?: boolean }): boolean {
   switch (message.type) {
     case 'AppendEntriesRequest':
     case 'AppendEntriesResponse':
@@ -24,7 +27,7 @@ export function travelsExpress(message: PeerMessage): boolean {
     case 'ForwardRequest':
       return message.kind !== 'command';
     case 'ForwardResponse':
-      return message.payload.length <= MAX_EXPRESS_PAYLOAD_BYTES;
+      return message.payload.length <= MAX_EXPRESS_PAYLOAD_BYTES && message.isBulk !== true;
     default:
       return true;
   }

@@ -365,7 +365,10 @@ const MAX_INCARNATIONS = 256;
 /** The limit of ForwardResponse.payload. A larger response would make the receiver close the connection. */
 export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
-type Result = Pick<ForwardResponse, 'outcome' | 'index' | 'payload'>;
+/** The results of more pending commands could come at once, and would then delay the heartbeats. */
+const MAX_EXPRESS_RESULTS = 1024;
+
+type Result = Pick<ForwardResponse, 'outcome' | 'index' | 'payload'> & { readonly isBulk?: boolean };
 
 /** The leader's side of forwarding: handles each forwarded request at most once, and sends the response. */
 export class ForwardHandler {
@@ -383,6 +386,8 @@ export class ForwardHandler {
    * next regular heartbeat makes up for it.
    */
   readonly #sentCommits = new Map<NodeId, number>();
+  /** The forwarded requests that have no response yet. */
+  #pendingCount = 0;
 
   constructor(dependencies: ForwardHandlerDependencies) {
     this.#dependencies = dependencies;
@@ -390,6 +395,8 @@ export class ForwardHandler {
 
   receive(request: ForwardRequest): void {
     if (request.kind === 'command' && !this.#isNew(request)) return;
+    this.#pendingCount += 1;
+    const isBulk = request.kind === 'command' && this.#pendingCount > MAX_EXPRESS_RESULTS;
     if (request.kind === 'ping')
       return this.#respond(request, { outcome: 'done', index: NO_INDEX, payload: noPayload });
     const { requests, enqueue } = this.#dependencies;
@@ -398,7 +405,7 @@ export class ForwardHandler {
     const done = (result: Uint8Array, index: LogIndex) => {
       const payload = request.kind === 'readIndex' ? this.#dependencies.readIndexPayload() : result;
       if (payload.byteLength <= MAX_RESPONSE_BYTES)
-        this.#respond(request, { outcome: 'done', index, payload });
+        this.#respond(request, { outcome: 'done', index, payload, isBulk });
       else this.#respond(request, { outcome: 'answerTooLarge', index, payload: noPayload });
     };
     const admitted = requests.admit(request.kind, request.payload, false, { done, failed });
@@ -444,12 +451,22 @@ export class ForwardHandler {
     return true;
   }
 
-  #respond({ from: to, incarnation, requestId }: ForwardRequest, { outcome, index, payload }: Result): void {
+  #respond(
+    { from: to, incarnation, requestId }: ForwardRequest,
+    { outcome, index, payload, isBulk }: Result,
+  ): void {
     const from = this.#dependencies.id;
-    this.#responses.push({
-      to,
-      response: { type: 'ForwardResponse', from, incarnation, requestId, outcome, index, payload },
-    });
+    const response = {
+      type: 'ForwardResponse',
+      from,
+      incarnation,
+      requestId,
+      outcome,
+      index,
+      payload,
+    } as const;
+    this.#pendingCount -= 1;
+    this.#responses.push({ to, response: isBulk ? Object.assign(response, { isBulk }) : response });
     this.#dependencies.scheduleTurn();
   }
 }

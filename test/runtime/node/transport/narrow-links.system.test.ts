@@ -4,7 +4,11 @@ import { expect, it } from 'vitest';
 import { defined } from '../../../../runtime/base/assert.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
+import { forStore } from '../../../../runtime/member/store-prefix.ts';
 import { defaultCompactionLimits } from '../../../../runtime/raft/raft-node-options.ts';
+import { encodeCommand } from '../../../../runtime/raft/sessions/envelope.ts';
+import { put } from '../../../../runtime/store/build-requests.ts';
+import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { drawDeploys } from '../../../../tools/verification/simulate/deploys/deploy-plan.ts';
 import { drawHostsPlan, type HostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
@@ -61,7 +65,7 @@ async function narrowCluster(kind: Kind) {
   const nodes = hosts.flatMap(({ program }) => [...defined(program).openNodes.values()]);
   await ticksOf(Promise.all(nodes.map((node) => files(node).set('note', ''))));
   const leader = defined(nodes.find((node) => node.status().leaderId === node.id));
-  return { leader, followers: nodes.filter((node) => node !== leader), pass, ticksOf };
+  return { hosts, leader, followers: nodes.filter((node) => node !== leader), pass, ticksOf };
 }
 
 it('with a typed machine, a read at a follower does not wait behind a large write', async () => {
@@ -79,6 +83,24 @@ it('a leader that asks to quiesce stays in office while both followers upload a 
   const { currentTerm } = leader.status();
 
   await ticksOf(Promise.all(followers.map((node) => files(node).set(node.id, DOCUMENT))));
+
+  expect(leader.status()).toMatchObject({ currentTerm, leaderId: leader.id });
+});
+
+it('the results of 50,000 forwarded commands that commit together depose no leader', async () => {
+  const { hosts, leader, followers, ticksOf } = await narrowCluster('hosts');
+  const payload = encodeRequest(put('k' as never, new Uint8Array(1)));
+  const command = forStore(encodeCommand({ kind: 'plain', payload }));
+  // The manual allows disks that become slow gradually.
+  for (const syncTicks of [150, 150, 1500, 1500]) {
+    for (const { drive } of hosts) drive.syncTicks = syncTicks;
+    await ticksOf(files(leader).set('note', ''));
+  }
+  const { currentTerm } = leader.status();
+
+  const burst = (node: RaftNode) =>
+    Array.from({ length: 25_000 }, () => node.sharedStore.relay('command', command));
+  await ticksOf(Promise.allSettled(followers.flatMap(burst)));
 
   expect(leader.status()).toMatchObject({ currentTerm, leaderId: leader.id });
 });

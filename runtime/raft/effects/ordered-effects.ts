@@ -76,7 +76,7 @@ export class OrderedEffects implements StepEffects {
   #writing: SaveBatch | null = null;
   /** The log is durable up to here. Only an assertion uses it. */
   #durableIndex: number;
-  /** The term as of the last write that has ended, or 0. Only that assertion uses it. */
+  /** The term as of the last write that left no earlier entries waiting, or 0. Only that assertion uses it. */
   #durableTerm = 0;
   /** Never reset. A write that ends afterwards releases no message, and reports nothing to the core. */
   #stopped = false;
@@ -302,9 +302,9 @@ export class OrderedEffects implements StepEffects {
     // A message that claims no entry waits only for a term and a vote, so index 0 asks whether one is queued.
     if (this.#writing?.termAndVote && !this.#saves.areNeededFor(0)) this.#handlers.onVoteWrite?.(true);
     this.#writing = null;
-    // A write on a full disk reports the index 0.
+    // A write on a full disk reports the index 0. It replaces no entries, so its term excuses no response.
     this.#durableIndex = saved.index || this.#durableIndex;
-    this.#durableTerm = saved.currentTerm;
+    if (saved.index > 0) this.#durableTerm = saved.currentTerm;
     // Release before `onSaved` steps the core, or else the messages of that step would overtake these. A
     // leader that gets a follower's responses out of order sends entries again that were never lost.
     const released = this.#held;

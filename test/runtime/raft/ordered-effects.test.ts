@@ -96,6 +96,18 @@ it('on a full disk, a message is sent as soon as all that it acknowledges is dur
   expect(storage.crash()).toMatchObject({ currentTerm: 2, votedFor: peer, log: { length: 10 } });
 });
 
+it('on a full disk, a later term does not release the acknowledgement of unwritten entries (Figure 2)', () => {
+  const { effects, sent, failures } = fullServer();
+  effects.saveEntries(entries(11, 2));
+  effects.send(peer, { ...matching(12), term: 1 as Term });
+
+  effects.saveTermAndVote(2 as Term, null);
+  effects.flush();
+
+  expect(failures).toEqual([]);
+  expect(sent).toEqual([]);
+});
+
 it('messages that depend on entries that wait for space are sent with them', () => {
   const { storage, effects, sent, lookForRoom } = fullServer();
   effects.saveEntries(entries(11, 2));

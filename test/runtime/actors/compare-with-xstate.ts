@@ -37,7 +37,7 @@ class World {
   /** The running promises by name. */
   readonly jobs = new Map<string, { settle(isRejected: boolean): void }>();
   /** What raftchart has reported, or rejected a call with. */
-  readonly errors: Error[] = [];
+  errors: Error[] = [];
   /** What the chart's code has thrown, and no transition has got. */
   readonly unhandled = new Set<unknown>();
   readonly keysByJob = new Map<string, Set<string>>();
@@ -112,6 +112,9 @@ function outline({ status, value, context, output, error, children = {} }: AnyMa
   };
 }
 
+/** `sum` is a digest of all transitions so far. */
+const rootOf = ({ value, context: { sum } }: AnyMachineSnapshot) => ({ value, sum });
+
 /** Waits until the worker has nothing to do but to wait for promises, or has reported an error. */
 async function settled(cluster: TestCluster, world: World): Promise<void> {
   const { queries } = openMachine(cluster, actorStore);
@@ -157,6 +160,11 @@ class Comparison {
   readonly #machines: Record<Edit, AnyStateMachine>;
   readonly #actor: AnyActor;
   #worker: ActorWorker | undefined;
+  /** The outline of both actors at the last comparison. */
+  #agreed: object | undefined;
+  /** The states of XState's root from then on, one for each step that it has completed. */
+  #passed: object[] = [];
+  #isCallRefused = false;
 
   constructor(cluster: TestCluster, seed: number) {
     const chartIn = ({ effects }: World, edit: Edit) =>
@@ -169,9 +177,9 @@ class Comparison {
   }
 
   async run(): Promise<void> {
-    this.#actor.subscribe({ error() {} });
+    this.#actor.subscribe({ next: (snapshot) => this.#passed.push(rootOf(snapshot)), error() {} });
     this.#actor.start();
-    await this.#open('newer').start('a', 'root').catch(this.#report);
+    await this.#open('newer').start('a', 'root').catch(this.#refuse);
     for (let step = 0, isOver = false; step < STEPS && !isOver; step++) {
       if (this.#random.chance(0.1)) await this.#cluster.restart('n1');
       const actors = this.#open('newer');
@@ -192,6 +200,11 @@ class Comparison {
   }
 
   readonly #report = (error: unknown) => void this.#durable.errors.push(error as Error);
+
+  readonly #refuse = (error: unknown) => {
+    this.#isCallRefused = String(error).includes(THROWN);
+    this.#report(error);
+  };
 
   #open(edit: Edit): Actors<AnyStateMachine> {
     return openActors(this.#cluster, this.#machines[edit]);
@@ -214,16 +227,31 @@ class Comparison {
     if (!isEmpty && random.chance(0.3)) vi.setSystemTime(Date.now() + random.pick(DELAYS_MS));
     else if (!isEmpty && job !== undefined && random.chance(0.4))
       for (const world of [this.#plain, this.#durable]) world.jobs.get(job)?.settle(isRejected);
-    else await Promise.all([this.#actor.send(event), actors.send('a', event).catch(this.#report)]);
+    else await Promise.all([this.#actor.send(event), actors.send('a', event).catch(this.#refuse)]);
+  }
+
+  /** A refused call changes nothing. A worker may have completed other steps before the one that it refuses. */
+  async #expectNoEffect(actors: Actors<AnyStateMachine>): Promise<void> {
+    const found = (await actors.getSnapshot('a')) as AnyMachineSnapshot | undefined;
+    if (this.#isCallRefused) {
+      expect(found && outline(found), 'after a refused call').toEqual(this.#agreed);
+      // Only the actions that read no key may run within a step that is not committed.
+      expect(this.#durable.notes.filter(({ key }) => !key.startsWith('own'))).toEqual([]);
+      return;
+    }
+    // An action that runs after the commit cannot veto its step, which XState has not completed.
+    if ([...this.#plain.unhandled].some((error) => String(error).includes(`${THROWN} action`))) return;
+    expect(this.#passed, 'after a refused step').toContainEqual(found && rootOf(found));
   }
 
   /** Returns true if the actor has finished, or an error of its chart was refused. */
   async #compare(actors: Actors<AnyStateMachine>, step: number): Promise<boolean> {
     const [plain, durable] = [this.#plain, this.#durable];
     await settled(this.#cluster, durable);
-    if (durable.errors.some(({ message }) => message.includes('Deploy the newer chart'))) {
+    const needsDeploy = ({ message }: Error) => message.includes('Deploy the newer chart');
+    if (durable.errors.some(needsDeploy)) {
       await this.#worker?.close({ timeoutMs: 0 });
-      durable.errors.length = 0;
+      durable.errors = durable.errors.filter((error) => !needsDeploy(error));
       this.#work(actors);
       await actors.resume('a');
       await settled(this.#cluster, durable);
@@ -231,6 +259,7 @@ class Comparison {
     this.#clock.fireDueTimers();
     if (durable.errors.length > 0) {
       expectRefusal(durable, plain);
+      await this.#expectNoEffect(actors);
       return true;
     }
     const expected = this.#actor.getSnapshot();
@@ -238,6 +267,8 @@ class Comparison {
     expect(outline(found), `step ${step}`).toEqual(outline(expected));
     expectSameEffects(durable, plain);
     plain.unhandled.clear();
+    this.#passed = [rootOf(expected)];
+    this.#agreed = outline(expected);
     return expected.status !== 'active';
   }
 }

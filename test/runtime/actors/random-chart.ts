@@ -43,6 +43,11 @@ interface Plan {
    * The share of a child's functions that can throw. Most errors of the root end the run, so it has fewer.
    */
   readonly throwShare: number;
+  /**
+   * Whether the root takes transitions at its start. Its invokes then have no systemId, because XState fails
+   * if a state with one is entered twice before the root has started.
+   */
+  readonly movesAtStart: boolean;
 }
 
 interface State {
@@ -72,7 +77,8 @@ function digest(before: number, text: string): number {
 
 /** Both edits of a chart draw the same random numbers. */
 export function randomChart(random: SeededRandom, effects: Effects, edit: Edit): AnyStateMachine {
-  return machineAt({ random, effects, edit, throwShare: random.pick([0, 0.02, 0.1]) }, 0);
+  const movesAtStart = random.fork('start').chance(0.25);
+  return machineAt({ random, effects, edit, movesAtStart, throwShare: random.pick([0, 0.02, 0.1]) }, 0);
 }
 
 /** `level` is 0 for the root machine, and 1 or 2 for its descendants. */
@@ -84,8 +90,7 @@ function machineAt(plan: Plan, level: number): AnyStateMachine {
     ...generator.root(),
     context: generator.risky('context', ({ input }) => ({
       name: input,
-      // XState fails if a state with a systemId is entered twice before the root has started.
-      fuel: level === 0 ? 0 : 4,
+      fuel: level > 0 || plan.movesAtStart ? 4 : 0,
       sum: 0,
       count: 0,
       twins: [],
@@ -226,7 +231,8 @@ class Generator {
       src,
       // Some have the id that XState generates.
       id: src === 'child' ? `${id}_child` : undefined,
-      systemId: src === 'child' && this.#level === 0 && id !== 'm0' ? id : undefined,
+      systemId:
+        src === 'child' && this.#level === 0 && id !== 'm0' && !this.#plan.movesAtStart ? id : undefined,
       input: this.risky('input', ({ context }) => `${context.name}/${context.count}`),
       onDone: this.#transition(`${id} result`),
       onError: random.chance(0.9) ? this.#transition(`${id} error`) : undefined,

@@ -18,6 +18,8 @@ export const noDiskFaults = {
   isStalled: false,
   /** The number of bytes that can still be written. Null: no limit. */
   roomBytes: null as number | null,
+  /** If false, the file system is copy-on-write: even a write within a file needs room. */
+  overwritesInPlace: false,
   /** Syncs fail with EIO. An unsynced write may be lost, or written in part. */
   failsSyncs: false,
   /** When the process is killed, unsynced writes are lost, except for random sectors. */

@@ -58,12 +58,13 @@ function systemError(code: 'ENOSPC' | 'EIO', text: string, syscall: string): Err
  * memory until the next sync, and the caller must not pass it to the file.
  */
 function admit(...[file, bytes, offset, length, position]: WriteArguments) {
-  const { generation, roomBytes, losesUnsynced } = faults();
+  const { generation, roomBytes, overwritesInPlace, losesUnsynced } = faults();
   if (generation !== written.generation) written = { generation, bytes: 0 };
-  const left = roomBytes === null ? length : roomBytes - written.bytes;
+  const isFree = overwritesInPlace && position + length <= real.fstatSync(file).size;
+  const left = roomBytes === null || isFree ? length : roomBytes - written.bytes;
   const room = left >= length ? length : left - ((position + left) % SECTOR_BYTES);
   if (room <= 0 && length > 0) throw systemError('ENOSPC', 'no space left on device', 'write');
-  written.bytes += room;
+  if (!isFree) written.bytes += room;
   if (losesUnsynced) unsynced.add(file, bytes.subarray(offset, offset + room), position);
   return { length: room, isDelayed: losesUnsynced };
 }

@@ -135,7 +135,10 @@ function faultFunctions(
     },
     'slow-disk': withDisk(({ strength }) => ({ syncDelayMs: strength })),
     'stalled-disk': withDisk(() => ({ isStalled: true })),
-    'full-disk': withDisk(({ strength }) => ({ roomBytes: strength })),
+    'full-disk': withDisk(({ strength, atMs }) => ({
+      roomBytes: strength,
+      overwritesInPlace: atMs % 2 === 0,
+    })),
     'failed-sync': withDisk(() => ({ failsSyncs: true })),
     'other-version': changeVersion,
     ...operatorFaults(cluster, operator, signal),

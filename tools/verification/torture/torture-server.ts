@@ -68,8 +68,10 @@ export class TortureServer extends LocalServer {
    * then reject this server.
    */
   #hasOtherDisk = false;
-  /** True if the disk was full or failing at any time since the process started. */
-  #hadDiskFault = false;
+  /** The error codes with which the process may exit, because of a disk fault since its start. */
+  #fatalCodes: string[] = [];
+  /** True until a process has listened on this data directory. */
+  #isNew = true;
   /** How often the server stopped itself because of its disk, with a clear message. */
   stops = 0;
   /** How often the other servers rejected this one because its disk was empty or stale. */
@@ -123,6 +125,7 @@ export class TortureServer extends LocalServer {
   async discard(): Promise<void> {
     await this.kill();
     rmSync(this.dataDir, { recursive: true, force: true });
+    this.#isNew = true;
     this.#disks += 1;
   }
 
@@ -173,7 +176,7 @@ export class TortureServer extends LocalServer {
   setDiskFaults(source: DiskFaultSource, faults: Partial<DiskFaults>): void {
     this.#faults[source] = faults;
     this.#generation += 1;
-    if (this.#hasDiskFault) this.#hadDiskFault = true;
+    this.#fatalCodes.push(...this.#presentFatalCodes);
     const { injectedBug, disk, power } = this.#faults;
     writeDiskFaults(this.#diskFaultsPath, {
       ...noDiskFaults,
@@ -206,7 +209,7 @@ export class TortureServer extends LocalServer {
       ...this.#options.securityFlags,
       ...this.#traceFlag(),
     };
-    this.#hadDiskFault = this.#hasDiskFault;
+    this.#fatalCodes = this.#presentFatalCodes;
     return new ServerProcess({
       entryPoint: this.#program,
       flags: toArguments(flags),
@@ -221,15 +224,18 @@ export class TortureServer extends LocalServer {
       },
       logPath: join(directory, `${this.name}.log`),
       onReport: (report: ServerReport | MemoryReport) => {
+        if (report.kind === 'listening') this.#isNew = false;
         if (report.kind === 'memory') this.#onMemory(report);
       },
     });
   }
 
-  /** True if the disk is full or failing now. Such a disk may make a server stop itself. */
-  get #hasDiskFault(): boolean {
-    const { roomBytes = null, failsSyncs = false } = this.#faults.disk;
-    return roomBytes !== null || failsSyncs;
+  /** A full disk only pauses a server that has its files, and can overwrite them. */
+  get #presentFatalCodes(): string[] {
+    const { roomBytes = null, overwritesInPlace, failsSyncs } = this.#faults.disk;
+    const needsSpace = this.#isNew || this.#hasOtherDisk || !overwritesInPlace;
+    if (failsSyncs) return ['EIO'];
+    return roomBytes !== null && needsSpace ? ['ENOSPC'] : [];
   }
 
   #traceFlag(): { readonly trace?: string } {
@@ -246,7 +252,8 @@ export class TortureServer extends LocalServer {
     this.#checkExit(exit);
     if (this.#hasOtherDisk) return null;
     // Keep a full disk full: the new process would otherwise get `roomBytes` of free space again.
-    if (this.#faults.disk.roomBytes !== undefined) this.setDiskFaults('disk', { roomBytes: 0 });
+    if (this.#faults.disk.roomBytes !== undefined)
+      this.setDiskFaults('disk', { ...this.#faults.disk, roomBytes: 0 });
     return RESTART_DELAY_MS;
   }
 
@@ -255,9 +262,9 @@ export class TortureServer extends LocalServer {
    * server that joins later may also exit because it is not a member.
    */
   #checkExit({ code, signal, startupOutput }: ServerExit): void {
-    const isClear = code === 1 && /ENOSPC|EIO/.test(startupOutput) && !/\n\s+at /.test(startupOutput);
+    const isClear = code === 1 && !/\n\s+at /.test(startupOutput);
     const isRefused = code === 1 && /older copy|empty directory/.test(startupOutput);
-    if (isClear && this.#hadDiskFault) this.stops += 1;
+    if (isClear && this.#fatalCodes.some((each) => startupOutput.includes(each))) this.stops += 1;
     else if (isRefused && this.#hasOtherDisk) this.rejections += 1;
     else if (!this.#options.joinsLater || !/has been removed|Cannot join/.test(startupOutput))
       this.#options.onUnexpectedExit(

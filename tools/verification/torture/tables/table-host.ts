@@ -36,6 +36,14 @@ const tableOptions = {
   partBytes: SHARD_BYTES,
 } as const;
 const RETRY_MS = 100;
+/** Kills, pauses and partitions cause these, and so does other load on the machine. */
+const EXPECTED_PROBLEMS = [
+  'unreachablePeer',
+  'silentPeer',
+  'handshakeTimeout',
+  'slowStateMachine',
+  'slowDisk',
+];
 
 process.on('uncaughtException', (error) => fail(`${error.stack}`));
 
@@ -50,7 +58,7 @@ const host = await raftchart.openHost({
   ...hostOptions,
   ...(library === null && lostAfterMs !== undefined && { lostAfterMs }),
   onProblem: ({ kind, detail }) => {
-    if (kind === 'damagedPart') fail(detail);
+    if (!EXPECTED_PROBLEMS.includes(kind)) fail(detail);
   },
 });
 

@@ -6,6 +6,7 @@ export class Life implements TaskOwner {
   /** Unique per server, so that packets addressed to an earlier incarnation can be recognized. */
   readonly number: number;
   isAlive = true;
+  hasFailedSync = false;
   /** The number of effects until the planned crash; infinite without one. */
   effectsLeft = Number.POSITIVE_INFINITY;
   /** The state machine keeps the process busy until this tick. */

@@ -13,7 +13,6 @@ import type { RaftNodeOptions } from '../../../runtime/raft/raft-node-options.ts
 import type { DiskImage } from '../../../runtime/raft/storage/storage.ts';
 import {
   DamagedStorageError,
-  DiskFullError,
   LostDataError,
   StorageFailedError,
 } from '../../../runtime/raft/storage/storage-errors.ts';
@@ -57,9 +56,6 @@ export interface ServerDependencies {
   /** Called when the process of a server has ended, by a crash or by itself. */
   readonly onDeath: (server: SimulatedServer) => void;
 }
-
-/** A node may stop itself because of these errors of its disk. */
-const mayStop = [StorageFailedError, DamagedStorageError, DiskFullError];
 
 /** The name of the directory in errors. */
 const DATA_DIR = 'the simulated disk';
@@ -300,12 +296,15 @@ export class SimulatedServer extends PausableProcess implements Port {
     if (isChanging && leads) onOccasion('changer', this);
   }
 
-  /** Called when the node has stopped itself. That fails the run, unless a disk fault caused it. */
+  /** Called when the node has stopped itself. That fails the run, unless its disk failed or lost data. */
   #stopped(life: Life, cause: unknown): void {
     if (!life.isAlive) return;
     const { world } = this.#dependencies;
+    const isInjected =
+      (cause instanceof StorageFailedError && life.hasFailedSync) ||
+      (cause instanceof DamagedStorageError && this.disk.isDamaged);
     if (cause instanceof LostDataError && this.disk.isReplaced) this.disk.isDamaged = true;
-    else if (!mayStop.some((kind) => cause instanceof kind))
+    else if (!isInjected)
       world.fail('stopped', this.id, cause instanceof Error ? cause.message : String(cause));
     world.trace?.add({ kind: 'crash', server: this.id, text: `stops itself: ${String(cause)}` });
     this.#endLife();

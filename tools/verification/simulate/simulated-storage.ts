@@ -58,6 +58,7 @@ export class SimulatedStorage implements Storage {
     return this.#later(ticks, () => {
       if (failure === null) return this.#end(fits);
       this.#world.timeline.settleLonger();
+      this.#life.hasFailedSync = true;
       throw new StorageFailedError(failure);
     });
   }

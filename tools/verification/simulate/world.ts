@@ -5,6 +5,7 @@ import { generatedCore, type ServerCore } from '../../../runtime/raft/server-cor
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
 import { toBase64 } from '../../trace/base64.ts';
+import { InjectedFaults } from './excuses.ts';
 import type { Plan } from './plan.ts';
 import { Timeline } from './simulated-time.ts';
 
@@ -30,6 +31,7 @@ export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates'> & {
 export class World<OwnPlan extends BasicPlan = Plan> {
   readonly plan: OwnPlan;
   readonly timeline = new Timeline();
+  readonly injected = new InjectedFaults();
   readonly random: SeededRandom;
   /** The first failure, or null. */
   failure: Failure | null = null;

@@ -112,6 +112,7 @@ export class BankClients {
     // A poll that is under way must not meet two wrong clocks.
     if (wasWrong || world.healed) return;
     const [host, byTicks] = [random.pick(presentHosts), random.pick(WRONG_BY_TICKS) * random.pick([1, -1])];
+    world.injected.add(host.id, 'wrongTime');
     host.skewMs += byTicks;
     this.#correctClock = () => {
       host.skewMs -= byTicks;

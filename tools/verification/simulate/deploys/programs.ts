@@ -140,6 +140,7 @@ export class Programs {
     const count = (this.#stalls.get(call) ?? 0) + 1;
     this.#stalls.set(call, count);
     if (count > 2) this.#world.fail('stalls', server.id, `Call ${call} ${trait} for the third time.`);
+    this.#world.injected.add(server.id, trait === 'crashes' ? 'crash' : 'block');
     if (trait === 'crashes') server.crashAndRestart();
     else server.block(30 + 2 * defaultTimers.electionTimeoutMs);
   }

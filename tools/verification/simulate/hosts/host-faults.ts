@@ -82,6 +82,7 @@ export class HostFaults {
     const { cuts } = wires;
     const host = hosts[fault.server] as SimulatedHost;
     const endTick = world.timeline.tick + fault.ticks;
+    world.injected.add(host.id, fault.kind);
     switch (fault.kind) {
       case 'crash':
       case 'powerLoss':

@@ -72,6 +72,7 @@ export class Operator {
       const latest = groups.byName.get(SHARED_GROUP)?.watch.committedConfigurations.at(-1);
       return latest === undefined ? !host.joinsLater : membersOf(latest.configuration).includes(id);
     };
+    if (kind === 'retire' || kind === 'remove') world.injected.add(id, 'removal');
     switch (kind) {
       case 'join':
         if (isOnNodes)

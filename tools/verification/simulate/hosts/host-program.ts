@@ -20,16 +20,16 @@ export class HostProgram extends Program<RaftHost | RaftNode> {
   /** Null until the table is open. */
   table: Table<string> | null = null;
   isClosing = false;
-  readonly #exit: (cause: unknown) => void;
+  readonly #exit: (cause: unknown, opening?: string) => void;
   /** The tail of the queue in which groups are opened and closed, one at a time. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  /** It calls `exit` if a group stops, or cannot be opened. */
+  /** It calls `exit` if a group stops, or with its name if it cannot be opened. */
   constructor(
     process: Process,
     member: RaftHost | RaftNode,
     release: Release,
-    exit: (cause: unknown) => void,
+    exit: (cause: unknown, opening?: string) => void,
   ) {
     super(process, member);
     this.release = release;
@@ -72,7 +72,7 @@ export class HostProgram extends Program<RaftHost | RaftNode> {
         if (this.nodes.has(name)) return;
         const opening = this.host.openGroup(name, { members, onFailure: this.#exit });
         // The operator may be closing the host.
-        const onError = (cause: unknown) => this.isClosing || this.#exit(cause);
+        const onError = (cause: unknown) => this.isClosing || this.#exit(cause, name);
         await opening.then((node) => this.nodes.set(name, node), onError);
       });
     }

@@ -48,10 +48,7 @@ export class Promises {
     const vouched = hosts.filter(
       ({ id }) => problems.length === 0 && members.some((member) => member.id === id),
     );
-    for (const { id, life, program } of vouched) {
-      // A restored host serves its groups a little before `openHost` resolves, because that polls for the end
-      // of the restore. Until then there is no member to ask.
-      if (world.plan.isRestored && life !== null && program === null) continue;
+    for (const { id, program } of vouched) {
       const sinceTick = this.#sinceTicks.get(`${id} is not ready`) ?? askedTick;
       if (sinceTick < askedTick - GRACE_TICKS && program?.member.isReady() !== true)
         world.fail('status', id, `admin status reports no problem, although ${id} has long not been ready.`);
@@ -77,11 +74,11 @@ export class Promises {
     const { world } = this.#dependencies;
     const { id, program, drive } = host;
     const isReady = program?.member.isReady() === true;
-    if (host.isPresent && !isReady) note(`${id} is not ready`);
+    if (host.isPresent && !isReady && !this.#servesRestored(host)) note(`${id} is not ready`);
     // A process that stands still cannot notice anything.
     if (program === null || Math.max(host.heldUntilTick, drive.stalledUntilTick) > world.timeline.tick)
       return;
-    for (const reason of isReady ? this.#reasonsNotToServe(host, program) : [])
+    for (const reason of isReady ? this.#reasonsNotToServe(host) : [])
       if (note(`${id} ${reason}`) > GRACE_TICKS) world.fail('ready', id, `It is ready, although ${reason}.`);
     const waste = drive.errors.length === 0 && this.#wastedQuota(program);
     // Only the quota of tables depends on the reports of other hosts.
@@ -89,12 +86,23 @@ export class Promises {
     if (waste && note(`${id} wastes its quota`) > graceTicks) world.fail('space', id, waste);
   }
 
-  #reasonsNotToServe(host: SimulatedHost, { records }: HostProgram): readonly string[] {
+  /**
+   * A restored host serves its groups a little before `openHost` resolves, because that polls for the end of
+   * the restore. Until then there is no member to ask, so its replicas decide.
+   */
+  #servesRestored(host: SimulatedHost): boolean {
+    const { world, groups } = this.#dependencies;
+    if (!world.plan.isRestored || host.program !== null) return false;
+    const hasLeader = ({ running, state }: Replica) => running && state.leaderId !== null;
+    return groups.replicasOn(host.number).some(hasLeader) && this.#reasonsNotToServe(host).length === 0;
+  }
+
+  #reasonsNotToServe(host: SimulatedHost): readonly string[] {
     const { world, groups, hosts, wires } = this.#dependencies;
     const replicas = groups.replicasOn(host.number);
     const isSettled = (name: string) =>
       replicas.some((replica) => replica.name === name && (replica.running || replica.disk.isDamaged));
-    const shards = [...records.values()]
+    const shards = [...(host.program?.records.values() ?? [])]
       .flatMap(activeShards)
       .filter(({ members }) => members.includes(host.id));
     const shardGroups = shards.map(({ id }) => `${SHARD_GROUP_PREFIX}${id}`);

@@ -28,7 +28,7 @@ export class SimulatedDrive {
   syncTicks = 0;
   /** The errors that calls get at present. Faults overlap, so one may be listed twice. */
   readonly errors: DiskError[] = [];
-  /** The tick at which a call last got each error. */
+  /** The tick at which a call of the present process last got each error. */
   readonly thrownAtTick = new Map<DiskError, number>();
   /** By path, as the last process has left them. */
   names = new Map<string, MemoryFile>();
@@ -61,6 +61,7 @@ export class SimulatedFiles extends MemoryFiles {
     this.#dependencies = dependencies;
     this.#drive = dependencies.drive;
     this.#life = dependencies.life;
+    this.#drive.thrownAtTick.clear();
     for (const [path, file] of this.#drive.names) this.names.set(path, file);
   }
 

@@ -6,7 +6,7 @@
 import type { NodeId } from '../../../../generated/vocabulary.ts';
 import { messageOf } from '../../../../runtime/base/value-kinds.ts';
 import type { HostStorage } from '../../../../runtime/groups/host-storage.ts';
-import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
+import { type RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
 import { openHostIn } from '../../../../runtime/node/open/hosts/open-host.ts';
@@ -16,6 +16,7 @@ import type { TransportProblem } from '../../../../runtime/node/transport/transp
 import type { RaftNodeOptions } from '../../../../runtime/raft/raft-node-options.ts';
 import { HostRemovedError } from '../../../../runtime/tables/host-record.ts';
 import type { Programs } from '../deploys/programs.ts';
+import type { Excuses } from '../excuses.ts';
 import type { Life } from '../life.ts';
 import type { World } from '../world.ts';
 import type { Process } from './calling-program.ts';
@@ -25,7 +26,7 @@ import type { HostsPlan } from './hosts-plan.ts';
 import type { Release } from './life-plan.ts';
 import type { Replica } from './replica.ts';
 import type { ShardOwners } from './shard-owners.ts';
-import { DATA_DIRECTORY } from './simulated-files.ts';
+import { DATA_DIRECTORY, type DiskError } from './simulated-files.ts';
 import { SimulatedMachine } from './simulated-machine.ts';
 import type { SimulatedWires } from './simulated-wires.ts';
 import type { WatchedGroups } from './watched-groups.ts';
@@ -44,23 +45,8 @@ export interface HostDependencies {
 }
 
 const RESTART_TICKS = 500;
-/** For this long, a member may blame a failure on a lack of file descriptors. */
+/** For this long, a member may blame a failed start on a lack of space or file descriptors. */
 const EXCUSE_TICKS = 1000;
-
-/** The problems that faults explain. */
-const expectedProblems: readonly TransportProblem['kind'][] = [
-  'unreachablePeer',
-  'silentPeer',
-  'handshakeTimeout',
-  'clockSkew',
-  'slowStateMachine',
-  'diskFull',
-  'diskHasRoom',
-  'slowDisk',
-  'damagedPart',
-  // A member that dies before it has read a rejection learns the cluster version only from the next one.
-  'wrongVersion',
-] as TransportProblem['kind'][];
 
 const causesOf = (error: unknown): unknown[] =>
   error instanceof Error ? [error, ...causesOf(error.cause)] : [];
@@ -82,6 +68,8 @@ export class SimulatedHost extends SimulatedMachine {
   /** The other `peers` of a host that has joined. */
   #seeds: readonly SimulatedHost[] | null = null;
   #hasLeft = false;
+  /** What earlier processes have opened: the member, by its id, and groups, by their names. */
+  readonly #opened = new Set<string>();
   /** The paths of the backup, until a restore into the data directory has succeeded. */
   #backup: readonly string[];
 
@@ -138,13 +126,15 @@ export class SimulatedHost extends SimulatedMachine {
     const booted = this.boot();
     const life = this.life as unknown as Life;
     const process = { id: this.id, world, life, environment: { ...booted, probes: this.#probesOf(life) } };
-    const exit = (isStarting: boolean) => (cause: unknown) => this.#exit(life, cause, isStarting);
+    const exit = (cause: unknown, opening?: string) => this.#exit(life, cause, opening);
     const { release } = this;
-    this.#open(process, exit(false)).then((member) => {
+    const onOpened = (member: RaftNode | RaftHost) => {
       if (!life.isAlive) return;
-      this.program = new HostProgram(process, member, release, exit(true));
+      this.program = new HostProgram(process, member, release, exit);
       this.#dependencies.programs?.watch(this.program);
-    }, exit(true));
+    };
+    const opening = release.usesShared ? SHARED_GROUP : this.id;
+    this.#open(process, exit).then(onOpened, (cause) => exit(cause, opening));
   }
 
   /** Closes the member gracefully, and then ends the process. */
@@ -157,6 +147,8 @@ export class SimulatedHost extends SimulatedMachine {
 
   override crash(): void {
     const { program } = this;
+    if (program !== null) for (const name of [this.id, ...program.openNodes.keys()]) this.#opened.add(name);
+    this.#dependencies.world.injected.add(this.id, this.hasPower ? 'crash' : 'powerLoss');
     super.crash();
     this.program = null;
     for (const replica of this.#dependencies.groups.replicasOn(this.number)) replica.end();
@@ -191,8 +183,8 @@ export class SimulatedHost extends SimulatedMachine {
       }),
       ...programs?.deploy(this, environment),
       onFailure,
-      onProblem: ({ kind, detail }: TransportProblem) => {
-        if (life.isAlive && !expectedProblems.includes(kind)) world.fail('problem', this.id, detail);
+      onProblem: ({ kind, peer, detail }: TransportProblem) => {
+        if (life.isAlive && !this.#problemExcuses(peer)[kind]) world.fail('problem', this.id, detail);
       },
     };
     const opening: Promise<RaftNode | RaftHost> = deploys?.isOnNodes
@@ -201,24 +193,57 @@ export class SimulatedHost extends SimulatedMachine {
     return await opening;
   }
 
-  #exit(life: Life, cause: unknown, isStarting: boolean): void {
+  #problemExcuses(peer: string | null): Excuses {
+    const { injected, plan } = this.#dependencies.world;
+    const { id, drive } = this;
+    const isShort = drive.thrownAtTick.has('ENOSPC') || drive.thrownAtTick.has('EMFILE');
+    const wasHeld = (each: string | null) => injected.has(each, 'pause', 'stall', 'block');
+    const hasBadLink = plan.slow !== undefined || injected.has(null, 'partition');
+    const wasSilent = hasBadLink || wasHeld(id) || wasHeld(peer) || injected.has(peer, 'powerLoss');
+    const mayForget = (each: string | null) =>
+      injected.has(each, 'crash', 'lostConnection', 'fullDisk', 'noFiles');
+    return {
+      // In every run, some members start after others.
+      unreachablePeer: true,
+      silentPeer: wasSilent,
+      handshakeTimeout: wasSilent,
+      // The time of typed commands comes from the clocks of other members.
+      clockSkew: injected.has(null, 'wrongTime'),
+      slowStateMachine: injected.has(id, 'block'),
+      diskFull: isShort,
+      diskHasRoom: isShort,
+      // A process that stands still learns late that a sync has ended.
+      slowDisk: drive.syncTicks > 0 || wasHeld(id),
+      damagedPart: drive.thrownAtTick.size > 0 || injected.has(id, 'damage'),
+      // A member that loses a rejection, or cannot store its cluster version, dials with the old one again.
+      wrongVersion: wasSilent || [id, peer].some(mayForget),
+    };
+  }
+
+  #exit(life: Life, cause: unknown, opening?: string): void {
     if (!life.isAlive) return;
-    this.#checkFailure(cause, isStarting);
+    this.#checkFailure(cause, opening);
     if (this.knowsRemoval) this.#hasLeft = true;
     this.crashAndRestart();
   }
 
-  /** A member may give up only if it cannot go on. A full disk only keeps it from starting. */
-  #checkFailure(cause: unknown, isStarting: boolean): void {
+  /** A member may give up only if it cannot go on. `opening` names what has failed to open, if anything. */
+  #checkFailure(cause: unknown, opening?: string): void {
     const { world } = this.#dependencies;
-    const has = (code: string) => causesOf(cause).some((each) => messageOf(each).includes(code));
     const { thrownAtTick, stalledUntilTick } = this.drive;
-    const sinceTick = Math.max(thrownAtTick.get('EMFILE') ?? 0, stalledUntilTick, this.heldUntilTick);
-    const lacksFiles = has('EMFILE') && world.timeline.tick < sinceTick + EXCUSE_TICKS;
-    this.knowsRemoval ||= causesOf(cause).some((each) => each instanceof HostRemovedError);
-    if (this.knowsRemoval || this.isCut || has('EIO') || lacksFiles || (isStarting && has('ENOSPC'))) return;
-    const isDamaged = causesOf(cause).some((each) => (each as Error).name === 'DamagedStorageError');
-    world.fail(isDamaged && isStarting ? 'storage' : 'stopped', this.id, String(cause));
+    const causes = causesOf(cause);
+    const got = (code: DiskError) =>
+      thrownAtTick.has(code) && causes.some((each) => messageOf(each).includes(code));
+    const sinceTick = (code: DiskError) =>
+      Math.max(thrownAtTick.get(code) ?? 0, stalledUntilTick, this.heldUntilTick);
+    const lacks = (code: DiskError) => got(code) && world.timeline.tick < sinceTick(code) + EXCUSE_TICKS;
+    this.knowsRemoval ||= causes.some((each) => each instanceof HostRemovedError);
+    if (got('EIO') || (this.knowsRemoval && world.injected.has(this.id, 'removal'))) return;
+    if (opening === undefined) return world.fail('stopped', this.id, String(cause));
+    // Only a first start needs space, and one that gives a cut file its length again.
+    if (lacks('EMFILE') || (lacks('ENOSPC') && (!this.#opened.has(opening) || this.isCut))) return;
+    const isDamaged = causes.some((each) => (each as Error).name === 'DamagedStorageError');
+    if (!(isDamaged && this.isCut)) world.fail(isDamaged ? 'storage' : 'stopped', this.id, String(cause));
   }
 
   #probesOf(life: Life): NonNullable<Environment['probes']> {
@@ -239,7 +264,7 @@ export class SimulatedHost extends SimulatedMachine {
       ...replicaOf(name, options.voters).watch(options, life),
       ...world.plan.groupLimits,
       onFailure: (error) => {
-        if (life.isAlive) this.#checkFailure(error, false);
+        if (life.isAlive) this.#checkFailure(error);
         options.onFailure?.(error);
       },
     });

@@ -40,6 +40,7 @@ export class Workload {
 
   /** Lets the present task of the program take so long. */
   block(program: HostProgram, ticks: number): void {
+    this.world.injected.add(program.id, 'block');
     this.#hosts.find((host) => host.program === program)?.block(ticks);
   }
 

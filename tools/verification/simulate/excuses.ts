@@ -1,12 +1,29 @@
 /** An error is excused only if its fault was injected, and docs/library/exports.md gives it that cause. */
 
+import { RaftError } from '../../../runtime/base/errors.ts';
 import type { HostFault } from './hosts/hosts-plan.ts';
 
 /** By the name of an error or the kind of a problem: whether its cause is present. */
 export type Excuses = Readonly<Record<string, boolean>>;
 
+/** A fault of any machine or link can cause these on every other. */
+const outage: Excuses = {
+  NoLeaderError: true,
+  OutcomeUnknownError: true,
+  QueueFullError: true,
+  RequestTimeoutError: true,
+};
+
+/** Whether an outage, or one of the `excuses`, explains the error of a call. */
+export function isExcused(cause: unknown, excuses: Excuses = {}): boolean {
+  if (!(cause instanceof RaftError)) return false;
+  // The member has stopped itself. The check of its `onFailure` judges why.
+  if (cause.name === 'NodeStoppedError' && cause.cause !== undefined) return true;
+  return excuses[cause.name] ?? outage[cause.name] ?? false;
+}
+
 /** With `block`, the application's code blocks its process. */
-type Kind = HostFault['kind'] | 'block' | 'removal';
+type Kind = HostFault['kind'] | 'block' | 'removal' | 'smallQuota' | 'closedSession';
 
 /** The faults of a run so far. */
 export class InjectedFaults {

@@ -1,10 +1,10 @@
 /** Applications that compete for one lock of `node.locks`, one in each server process. */
 
-import { RaftError } from '../../../runtime/base/errors.ts';
 import type { Lock, LockMode } from '../../../runtime/entry-points/raftchart.ts';
 import { CHECK_INTERVAL_MS } from '../../../runtime/member/locks/member-locks.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
+import { isExcused } from './excuses.ts';
 import type { Life } from './life.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 import type { World } from './world.ts';
@@ -109,7 +109,8 @@ export class LockClients {
   }
 
   #checkError(server: SimulatedServer, cause: unknown): void {
-    if (!(cause instanceof RaftError)) this.#world.fail('client error', server.id, String(cause));
+    const excuses = { LockLostError: true, NoRoomError: this.#world.injected.has(server.id, 'fullDisk') };
+    if (!isExcused(cause, excuses)) this.#world.fail('client error', server.id, String(cause));
   }
 }
 

@@ -290,6 +290,7 @@ export class Nemesis {
         server.disk.syncFails = true;
         return;
       case 'fullDisk':
+        this.#world.injected.add(server.id, 'fullDisk');
         server.disk.fullUntilTick = until;
         server.disk.reserve = fault.effects;
         return;

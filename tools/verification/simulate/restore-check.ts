@@ -4,7 +4,6 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { RaftError } from '../../../runtime/base/errors.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { type MapStore, type NodeWithStore, openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { NodeMachine } from '../../../runtime/member/node-machine.ts';
@@ -20,6 +19,7 @@ import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import type { CommittedEntry } from '../../../spec/properties/cluster-view.ts';
+import { isExcused } from './excuses.ts';
 import type { HostsPlan } from './hosts/hosts-plan.ts';
 import type { World } from './world.ts';
 
@@ -34,9 +34,9 @@ type Logs = () => ReadonlyMap<string, readonly CommittedEntry[]>;
 /** `oldValue` is the response of the byte-level state machine, if there is one. */
 type Model = NodeWithStore & { readonly oldValue: Uint8Array | null };
 
-/** Faults explain every RaftError. */
+/** For work that nobody awaits, and that may outlast its member. */
 export function ignoreRaftError(cause: unknown): void {
-  if (!(cause instanceof RaftError)) throw cause;
+  if (!isExcused(cause, { NodeStoppedError: true })) throw cause;
 }
 
 export class RestoreCheck {

@@ -127,7 +127,7 @@ function throwNoSession(cause: unknown): never {
   throw new NoSessionError(cause);
 }
 
-class NoSessionError extends RaftError {
+export class NoSessionError extends RaftError {
   override readonly name = 'NoSessionError';
   constructor(cause: RaftError) {
     super('The command was not tried: no session could be opened.', { cause, outcome: 'refused' });

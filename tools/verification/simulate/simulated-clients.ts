@@ -10,9 +10,10 @@ import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import type { KeyValue, KvResult } from '../../../runtime/store/results.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { type AppliedCommands, textOf, valueBytes } from './applied-commands.ts';
+import { isExcused } from './excuses.ts';
 import { History, type Operation } from './history.ts';
 import { LockClients } from './lock-clients.ts';
-import { SessionClients } from './session-clients.ts';
+import { NoSessionError, SessionClients } from './session-clients.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 import { LeaseClients } from './store-leases/lease-clients.ts';
 import type { World } from './world.ts';
@@ -200,7 +201,13 @@ export class SimulatedClients {
         operation.server,
         `A ${operation.kind} within the limit is refused: ${cause}`,
       );
-    if (!(cause instanceof RaftError)) this.#world.fail('client error', operation.server, String(cause));
+    const excuses = {
+      RequestTooLargeError: true,
+      NoRoomError: this.#world.injected.has(this.#isRetried(operation) ? null : operation.server, 'fullDisk'),
+      SessionExpiredError: this.#isRetried(operation),
+    };
+    if (!isExcused(cause instanceof NoSessionError ? cause.cause : cause, excuses))
+      this.#world.fail('client error', operation.server, String(cause));
     this.#end(operation, refused ? 'refused' : 'unknown');
   }
 

@@ -18,6 +18,8 @@ const WRONG_BY_TICKS = [600_000, 365 * 86_400_000];
 const RESUME_TICKS = 500;
 /** A caller may get these without any fault. */
 const EXPECTED = ['ChartChangedError', 'NoSuchActorError', 'ActorFinishedError'];
+/** What workers report about the bank's own faults: two versions, and effects that fail or hang. */
+const PROVOKED = /^ChartChangedError|The service is down|has not ended within/;
 
 type Bank = Record<'account' | 'payment', Actors<AnyStateMachine>> & {
   readonly version: number;
@@ -48,16 +50,19 @@ export class BankClients {
   }
 
   /** Ends the deploy, lets all work finish, and audits the accounts and the payments. */
-  finish(program: HostProgram): Promise<unknown> {
+  async finish(program: HostProgram): Promise<void> {
     this.#correctClock();
     for (const { program: each } of this.#workload.presentHosts) if (each !== null) this.#deploy(each);
     const bank = this.#bankOn(program);
-    return program.call('audit the bank', async () => {
+    const audit = async () => {
       for (const id of ACCOUNTS) await bank.account.start(id);
       while (!(await this.#isSettled(bank))) await program.sleep(RESUME_TICKS);
       await this.#audit(bank);
-      for (const id of ACCOUNTS) await bank.account.skip(id);
-    });
+    };
+    // A low flow limit refuses calls even now, and that must not skip the audit.
+    for (const step of [audit, ...ACCOUNTS.map((id) => () => bank.account.skip(id))])
+      while (typeof (await program.call<unknown>('audit the bank', step)) === 'string')
+        await program.sleep(RESUME_TICKS);
   }
 
   #fail(check: string, seen: string): void {
@@ -137,7 +142,8 @@ export class BankClients {
     const [account, payment] = [charts.account, charts.payment].map(({ machine, options }) =>
       openActorsIn(program.environment, program.member, machine, options),
     ) as [Bank['account'], Bank['payment']];
-    const options = { leaseMs: 2000, maxCrashes: 1000, actionTimeoutMs: 500, onError: () => undefined };
+    const onError = (error: unknown) => PROVOKED.test(String(error)) || program.checkReported(error);
+    const options = { leaseMs: 2000, actionTimeoutMs: 500, onError };
     // In some seeds, no worker charges a payment for longer than its timeout.
     const isAway = plan.seed % 2 === 0 && timeline.tick < plan.ticks / 2 + TIMEOUT_TICKS;
     const working = healed

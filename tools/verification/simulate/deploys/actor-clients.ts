@@ -40,7 +40,7 @@ export class ActorClients {
     if (known !== undefined) return known;
     const actors = openActorsIn(program.environment, program.member, errand, {});
     this.#opened.set(program, actors);
-    actors.work({ leaseMs: 2000, maxCrashes: 1000, onError: () => undefined });
+    actors.work({ leaseMs: 2000, onError: (error) => program.checkReported(error) });
     return actors;
   }
 }

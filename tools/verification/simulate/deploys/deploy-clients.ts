@@ -50,7 +50,10 @@ export class DeployClients {
       return other?.isRunning && !other.status().replaysCommands;
     });
     if (!healed && isLeader && random.chance(0.4)) this.#operate(program, node, random);
-    if (random.chance(0.1)) void program.call('close the session', () => node.sharedStore.close());
+    if (random.chance(0.1)) {
+      program.world.injected.add(program.id, 'closedSession');
+      void program.call('close the session', () => node.sharedStore.close());
+    }
     const remote = healed ? this.#client.member : random.pick([this.#client.member, this.#impatient]);
     const [caller, store] = random.chance(0.3) ? [this.#client, remote] : [program, program.member];
     const room = MAX_OPEN_CALLS - this.#openCount;
@@ -64,8 +67,9 @@ export class DeployClients {
   #operate(program: HostProgram, node: RaftNode, random: SeededRandom): void {
     const versions = machineVersionsOf(node);
     const { loggedCalls } = this.#plan;
+    const excuses = { NotLeaderError: true, TransferRefusedError: true };
     if (versions === undefined || random.chance(0.1))
-      void program.call('transfer the leadership', () => node.transferLeadership(null));
+      void program.call('transfer the leadership', () => node.transferLeadership(null), { excuses });
     else if (loggedCalls > 0 && !node.logsChanges && this.#programs.check.path.length > loggedCalls)
       void program.call('raise the cluster version', () => versions.raiseClusterVersion());
     else

@@ -87,6 +87,7 @@ export class Programs {
     // This file is all that shows that an earlier release has run in the directory.
     if (loggedCalls > 0) settleIdentity(files, DATA_DIRECTORY, { id: server.id, initialVoters: plan.hosts });
     if (!healed && this.#random.chance(0.1)) this.cramped.add(life);
+    if (this.cramped.has(life)) this.#world.injected.add(server.id, 'smallQuota');
     return {
       machines,
       stateMachine: new KeyValueMachine(),

@@ -8,6 +8,7 @@ import {
 } from '../../../../runtime/base/errors.ts';
 import type { Environment } from '../../../../runtime/node/system/environment.ts';
 import { DifferentPartsError, NoSpaceError } from '../../../../runtime/tables/table-errors.ts';
+import { type Excuses, isExcused } from '../excuses.ts';
 import type { Life } from '../life.ts';
 import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
@@ -40,6 +41,7 @@ export class Program<Member> implements Process {
   readonly member: Member;
   /** True while no fault affects the calls. They must then succeed, unless they exceed a documented limit. */
   isUndisturbed = false;
+  isClosing = false;
   /** The description of each pending call, keyed by the function that resolves it. */
   readonly #pending = new Map<(outcome: 'unknown') => void, string>();
 
@@ -58,12 +60,12 @@ export class Program<Member> implements Process {
 
   /**
    * Makes a call in this process. Its outcome is unknown if the process dies first. `fit` says whether the
-   * call is within the documented limits.
+   * call is within the documented limits, and `excuses` has the errors that faults cause only in such a call.
    */
   call<Result>(
     description: string,
     make: () => Promise<Result>,
-    fit: Fit = 'within',
+    { fit = 'within', excuses }: { fit?: Fit; excuses?: Excuses } = {},
   ): Promise<CallOutcome<Result>> {
     return new Promise((resolve) => {
       if (!this.life.isAlive) return resolve('refused');
@@ -80,14 +82,18 @@ export class Program<Member> implements Process {
         if (!(cause instanceof RaftError)) return end('unknown', String(cause));
         const isRefused = cause.outcome === 'refused' || cause instanceof InvalidOptionsError;
         const isLimit = limitErrors.some((kind) => cause instanceof kind);
-        const isExpected = !isUndisturbed || this.#isSmallLimit(cause) || (isLimit && fit !== 'within');
-        return end(
-          isRefused ? 'refused' : 'unknown',
-          isExpected ? null : `It failed without a fault: ${cause}`,
-        );
+        const isFault = !isUndisturbed && this.#isDueToFault(cause, excuses);
+        const isExpected = isFault || this.#isSmallLimit(cause) || (isLimit && fit !== 'within');
+        return end(isRefused ? 'refused' : 'unknown', isExpected ? null : `No fault explains ${cause}`);
       };
       this.world.timeline.after(0, this.life, () => make().then(succeed, fail));
     });
+  }
+
+  /** Checks an error that a worker of actors reports. */
+  checkReported(cause: unknown): void {
+    if (this.life.isAlive && !this.#isDueToFault(cause))
+      this.world.fail('answer', this.id, `No fault explains what a worker reports: ${cause}`);
   }
 
   /** Never resolves after a crash, and does not resolve while the process is paused. */
@@ -99,6 +105,26 @@ export class Program<Member> implements Process {
   end(): void {
     for (const resolve of this.#pending.keys()) resolve('unknown');
     this.#pending.clear();
+  }
+
+  #isDueToFault(cause: unknown, excuses: Excuses = {}): boolean {
+    const { injected, plan } = this.world;
+    // This operator closes members, and replaces the cluster under its clients and its backups.
+    const hasSlips = plan.slips !== undefined;
+    return isExcused(cause, {
+      LockLostError: true,
+      NodeStoppedError: hasSlips || this.isClosing || injected.has(this.id, 'closedGroups'),
+      SessionExpiredError: hasSlips || injected.has(this.id, 'closedSession'),
+      BackupFileError: hasSlips || injected.has(this.id, 'fullDisk', 'noFiles', 'failingDisk'),
+      DiskFullError: injected.has(this.id, 'fullDisk', 'noFiles'),
+      StorageFailedError: injected.has(this.id, 'fullDisk', 'noFiles', 'failingDisk'),
+      // A call may be forwarded, so the disk and the quota of any member count.
+      NoRoomError: injected.has(null, 'fullDisk', 'noFiles'),
+      StoreFullError: plan.quotaBytes !== null || injected.has(null, 'smallQuota'),
+      // Typed machines wait until every member has started, and has told its version.
+      UnsupportedVersionError: plan.deploys !== null,
+      ...excuses,
+    });
   }
 
   /** Whether the error is due to a limit that the plan has set low. */

@@ -117,8 +117,14 @@ export class Operator {
   /** Repeats the command until it succeeds, or until `isDone`. */
   async #admin(request: AdminRequest, isDone = () => false): Promise<void> {
     const client = this.#client;
-    while (!isDone() && typeof (await client.call(request.command, () => client.admin(request))) === 'string')
-      await client.sleep(RETRY_TICKS);
+    const excuses = {
+      ReconfigurationRefusedError: true,
+      HostChangeRefusedError: true,
+      // An earlier attempt with an unknown outcome may have added or removed the node.
+      InvalidOptionsError: request.command.endsWith('-member'),
+    };
+    const ask = () => client.call(request.command, () => client.admin(request), { excuses });
+    while (!isDone() && typeof (await ask()) === 'string') await client.sleep(RETRY_TICKS);
   }
 
   async #lose(host: SimulatedHost): Promise<void> {
@@ -127,7 +133,9 @@ export class Operator {
     // The others have not noticed the loss yet. They accept this move, and must then cancel it.
     const program = this.#anyProgram();
     const table = program?.table;
-    if (table != null) void program?.call(`move to ${host.id}`, () => table.move('stranded', [host.id]));
+    const excuses = { MigrationCancelledError: true };
+    if (table != null)
+      void program?.call(`move to ${host.id}`, () => table.move('stranded', [host.id]), { excuses });
   }
 
   /** Each handle of a dropped table must reject, and a new table of the same name must be empty. */

@@ -19,7 +19,6 @@ export class HostProgram extends Program<RaftHost | RaftNode> {
   readonly nodes = new Map<string, RaftNode>();
   /** Null until the table is open. */
   table: Table<string> | null = null;
-  isClosing = false;
   readonly #exit: (cause: unknown, opening?: string) => void;
   /** The tail of the queue in which groups are opened and closed, one at a time. */
   #queue: Promise<unknown> = Promise.resolve();

@@ -123,7 +123,11 @@ export class TableClients {
     const key = drawKey(random, this.#registers);
     const hosts = random.sample(this.#workload.presentHosts, 3).map(({ id }) => id);
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
-    if (kind !== 'move') return program.call(`${kind} ${key}`, () => table[kind](key));
+    const { life, joinTick } = program.world.plan;
+    // A move may name a host that has not joined yet, or is leaving.
+    const mayLackHost = kind === 'move' && (life !== null || joinTick !== null);
+    const excuses = { MigrationCancelledError: true, InvalidOptionsError: mayLackHost };
+    if (kind !== 'move') return program.call(`${kind} ${key}`, () => table[kind](key), { excuses });
     // The abort may come in any step of the migration, or after its end.
     const aborter = new AbortController();
     if (random.chance(0.5))
@@ -131,9 +135,8 @@ export class TableClients {
     const ignoreAbort = (cause: unknown) => {
       if (!(aborter.signal.aborted && cause instanceof MigrationCancelledError)) throw cause;
     };
-    return program.call(`move ${key}`, () =>
-      table.move(key, hosts, { signal: aborter.signal }).catch(ignoreAbort),
-    );
+    const move = () => table.move(key, hosts, { signal: aborter.signal }).catch(ignoreAbort);
+    return program.call(`move ${key}`, move, { excuses });
   }
 
   #use(caller: Caller): Promise<unknown> {
@@ -208,7 +211,7 @@ export class TableClients {
         const changes = tableChangesOf(change, 'all');
         const description = `change ${changes.length} keys like ${JSON.stringify(key.slice(0, 50))} to ${change.label}`;
         const fit = fitOf(changes, this.#history.byKey.get(key));
-        return program.call(description, () => changeTable(table, changes), fit).then(outcomeOf);
+        return program.call(description, () => changeTable(table, changes), { fit }).then(outcomeOf);
       },
     };
   }

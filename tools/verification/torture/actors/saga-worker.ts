@@ -9,6 +9,7 @@ import { RaftError, type StateMap } from '../../../../runtime/entry-points/raftc
 import { handlersOf } from '../../../../runtime/member/machines/define-machine.ts';
 import { connect } from '../../../../runtime/node/clients/connect.ts';
 import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open/open-node.ts';
+import { isExcused } from '../../simulate/excuses.ts';
 import type { Outcome } from '../../workload/store.ts';
 import { fail, serve, workerOptions } from '../worker-side.ts';
 
@@ -98,8 +99,8 @@ const cluster = member
   : connect({ endpoints });
 const sagas = openActors(cluster, saga, { retries: { effect: { delayMs: 20 } }, retainMs: 600_000 });
 const ledgers = openActors(cluster, ledger);
-// No task kills its worker here, so none may be given up.
-const options = { leaseMs: 2000, maxCrashes: 1000, onError() {} };
+const onError = (error: unknown) => isExcused(error) || String(error) === 'Error: flaky' || onFailure(error);
+const options = { leaseMs: 2000, onError };
 const workers = [sagas.work(options), ledgers.work(options)];
 process.on('SIGTERM', async () => {
   await Promise.all(workers.map((worker) => worker.close({ timeoutMs: 50 })));

@@ -9,8 +9,6 @@ export interface DeployPlan {
   readonly loggedCalls: number;
   /** What a few calls do besides their usual writes, in every run of their function. */
   readonly trait: 'none' | 'stalls' | 'crashes' | 'large';
-  /** With smaller chunks, a snapshot would be outdated before its transfer ends. */
-  readonly leastPieceBytes: number;
   /** The maximum time between two bursts of calls. */
   readonly mostThinkTicks: number;
   /** Whether some bursts are so large that their calls wait in the caller, and share entries. */
@@ -25,7 +23,6 @@ export function drawDeploys(random: SeededRandom): DeployPlan {
     loggedCalls: isOnNodes && random.chance(0.4) ? random.between(5, 40) : 0,
     mostThinkTicks: random.pick([20, 100]),
     trait,
-    leastPieceBytes: trait === 'large' ? 1 << 20 : 4096,
     hasImports: trait !== 'large' && random.fork('imports').chance(0.4),
   };
 }

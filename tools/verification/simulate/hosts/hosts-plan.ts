@@ -174,7 +174,7 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   }
   const random = new SeededRandom(seed, 'hosts');
   const cluster = drawCluster(random.fork('cluster'), ticks, limits);
-  const { hosts, table, life, quotaBytes } = cluster;
+  const { hosts, table, life } = cluster;
   const { startTicks, turns } = drawFounding(random.fork('founding'), life?.founders ?? hosts.length, ticks);
   const losesHosts = life?.steps.some(({ kind }) => kind === 'lose') === true;
   const schedule = [...drawSchedule(random.fork('schedule'), hosts.length, ticks), ...turns]
@@ -205,7 +205,7 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
       ...drawFault(random.fork('at rest'), hosts.length, random.pick(faultsAtRest)),
       shape: random.pick(['isolate', 'deaf', 'mute'] as const),
     },
-    awaitsRemoval: random.chance(0.2) && table !== null && quotaBytes === null,
+    awaitsRemoval: random.chance(0.2) && table !== null,
   };
 }
 
@@ -275,12 +275,10 @@ function drawFounding(random: SeededRandom, founders: number, ticks: number) {
 /** The bank sets clocks wrong itself, because a majority of them must stay right. */
 function withBank(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
   const plan = drawHostsPlan(seed, ticks, { ...limits, actors: false, servers: seed % 5 === 0 ? 5 : 3 });
-  const { maxUncommittedBytes: _, ...flowLimits } = plan.groupLimits.flowLimits;
   return {
     ...plan,
     deploys: { ...(plan.deploys as DeployPlan), loggedCalls: 0 },
     schedule: plan.schedule.filter(({ kind }) => kind !== 'wrongTime'),
-    groupLimits: { ...plan.groupLimits, flowLimits },
     hasBank: true,
   };
 }
@@ -296,7 +294,7 @@ function withRestore(seed: number, ticks: number, limits: PlanLimits): HostsPlan
   const drawn = drawHostsPlan(seed, ticks, limits);
   // Both clusters log changes, so that a replay needs no program.
   const deploys = drawn.deploys && { ...drawn.deploys, loggedCalls: 0 };
-  const old = { ...drawn, deploys, quotaBytes: null };
+  const old = { ...drawn, deploys };
   const random = new SeededRandom(seed, 'restore');
   const next = drawHostsPlan(random.below(2 ** 30), ticks, { ...limits, servers: random.between(3, 5) });
   // A restore keeps the hosts of a group only if they all still exist.
@@ -322,11 +320,9 @@ function withRestore(seed: number, ticks: number, limits: PlanLimits): HostsPlan
 /** Most limits are close to the size of a value, so that one or a few values exceed them. */
 function drawLimits(
   random: SeededRandom,
-  { table, deploys, quotaBytes }: Pick<HostsPlan, 'table' | 'deploys' | 'quotaBytes'>,
+  { table, deploys }: Pick<HostsPlan, 'table' | 'deploys'>,
 ): Pick<HostsPlan, 'groupLimits' | 'logLimits'> {
   const valueBytes = table?.valueBytes ?? 0;
-  // In smaller chunks, the snapshot of a filled quota would be outdated before its transfer ends.
-  const leastPieceBytes = Math.max(deploys?.leastPieceBytes ?? 4096, (quotaBytes ?? 0) / 16);
   const near = (min: number, factors: readonly number[]) => Math.max(min, valueBytes) * random.pick(factors);
   return {
     groupLimits: {
@@ -334,7 +330,7 @@ function drawLimits(
         maxEntries: random.pick([20, 100, 1_000_000]),
         maxBytes: near(4096, [4, 32, 2 ** 16]),
         keptEntries: random.pick([0, 5, 50]),
-        pieceBytes: Math.min(2 ** 20, near(leastPieceBytes, [1, 64])),
+        pieceBytes: Math.min(2 ** 20, near(4096, [1, 64])),
       },
       batchLimits: { maxBatchBytes: Math.min(2 ** 24, near(512, [1, 4, 512])) },
       flowLimits: {

@@ -4,7 +4,7 @@
  * only their own groups need not agree on `peers`, and could not found them.
  */
 
-import { isMajority, membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError, type RaftError } from '../base/errors.ts';
 import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
 import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
@@ -103,7 +103,7 @@ export class InternalGroups {
     const { configuration, lastLogIndex } = directory.status();
     const peers = Object.keys(host.peers) as NodeId[];
     // If the voters were replaced outside the directory, their successors decline: it is then leftover.
-    const guests = [...membersOf(configuration), ...(isMajority(configuration, new Set(peers)) ? [] : peers)];
+    const guests = [...membersOf(configuration), ...(host.hasLeftDirectory ? peers : [])];
     const invitation: Invitation = {
       founders: host.sharedVoters,
       hasSharedGroup: host.hasGroup(SHARED_GROUP),
@@ -150,11 +150,9 @@ export class InternalGroups {
     // The first snapshot brings one key, the id of the history. Until then, nothing is known.
     if ((shared.sharedStore.readLocal(firstKeys) as RangeResult).kvs.length !== 1) return false;
     const hasShards = host.storedGroups.some((name) => name.startsWith(SHARD_GROUP_PREFIX));
-    const { configuration, lastApplied } = directory.node.status();
-    if (hasShards || directory.tables.size > 0 || lastApplied === 0) return false;
+    if (hasShards || directory.tables.size > 0 || directory.node.status().lastApplied === 0) return false;
     // An unapplied entry may create a table. But if the voters were replaced, none is ever applied.
-    const peers = new Set(Object.keys(host.peers) as NodeId[]);
-    return !directory.node.hasUnappliedCommands || !isMajority(configuration, peers);
+    return !directory.node.hasUnappliedCommands || host.hasLeftDirectory;
   }
 
   /**

@@ -14,7 +14,7 @@ import { fromJson } from '../base/json.ts';
 import type { History } from '../cluster/history.ts';
 import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
 import { environmentOf } from '../system/system-environment.ts';
-import { copyTable } from './back-up-table.ts';
+import { copyTable, pause, RETRY_MS } from './back-up-table.ts';
 import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
 import { historyOfGroup, markOfTables } from './take-mark.ts';
@@ -38,6 +38,9 @@ export interface BackUpOptions {
 }
 
 const backUpOptions: TypesOf<BackUpOptions> = { allowMissing: 'flag', signal: 'any', onProgress: 'function' };
+
+/** Until this long after a start, a host that is not connected may well be running. */
+const FIRST_DIAL_MS = 5000;
 
 /** A node in a worker thread writes its backup there. */
 interface NodeInThread {
@@ -151,7 +154,10 @@ async function dataOf(host: RaftHost, createdMs: number, allowMissing: boolean) 
  * A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none.
  */
 async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<readonly string[]> {
-  const { id, links, groupsToBackUp } = host;
+  const { id, links, clock, dialledMs } = host;
+  const known = [...(Object.keys(host.peers) as NodeId[]), ...links.neighbours];
+  const isDialling = () => !host.isStopped && known.some((peer) => peer !== id && !links.isReachable(peer));
+  while (clock.nowMs() < dialledMs + FIRST_DIAL_MS && isDialling()) await pause(clock, RETRY_MS);
   const ask = (peer: NodeId) =>
     links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, (cause: unknown) => {
       // An earlier release refuses the call.
@@ -163,7 +169,9 @@ async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<r
       );
     });
   const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));
-  return [...new Set([...groupsToBackUp, ...(others.flat() as string[])])];
+  // An empty replica may be stale. So a quorum decides, unless the operator has given that up.
+  const own = host.hasLeftDirectory ? host.groupsToBackUp : host.storedGroups;
+  return [...new Set([...own, ...(others.flat() as string[])])];
 }
 
 function missingGroups(host: string, names: readonly string[]) {

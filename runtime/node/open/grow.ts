@@ -30,7 +30,8 @@ export function growProblem(node: RaftNode): string | false {
   const others = Object.keys(peers).filter((id) => id !== node.id);
   if (own?.id !== node.id || members.length > 0 || others.length === 0) return false;
   const fact = `${node.id} is the only member, although its peers list ${others.join(', ')}.`;
-  if (grow) return `${fact} The option grow is only for a standalone node. Run add-member, or correct peers.`;
+  if (grow)
+    return `${fact} The option grow acts once, on a standalone node. Run add-member, or correct peers.`;
   return own.address === '' && `${fact} To add them, open it with grow: true.`;
 }
 

@@ -86,3 +86,23 @@ it.each([
   await expect(backUp(added, file)).rejects.toThrow(/these groups are not open there/);
   await expect(backUp(kept, file)).rejects.toMatchObject({ outcome: 'refused' });
 });
+
+it('a backup does not trust an empty replica while the other hosts are only down', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a'), 'a', 'b');
+  const [host, other] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  await pay(await host.openGroup('orders'));
+  await whenPossible(() => backUp(host, newFile()));
+
+  await other.close();
+
+  await expect(backUp(host, newFile())).rejects.toMatchObject({ outcome: 'refused' });
+});
+
+it('a backup right after a start notices the groups of the other hosts', async () => {
+  const cluster = await LibraryCluster.prepare('a', 'b');
+  await (await cluster.host('b', onlyGroups)).openGroup('orders', { members: ['b'] });
+
+  const backup = backUp(await cluster.host('a', onlyGroups), newFile());
+
+  await expect(backup).rejects.toThrow(/these groups are not open there: "orders"/);
+});

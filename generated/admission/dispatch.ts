@@ -26,6 +26,7 @@ import {
   applicantFreeOnPeerMet,
   applicantFreeProbingOnPeersProbed,
   applicantOnHistoryCommitted,
+  applicantOnLossReported,
   applicantOnReplicationBegan,
   applicantWaitingOnPeerMet,
 } from './applicant.ts';
@@ -155,11 +156,15 @@ function dispatchForceRequested(admission: Admission, event: ForceRequested, eff
 
 function dispatchLossReported(admission: Admission, event: LossReported, effects: StepEffects): boolean {
   switch (admission.role) {
+    case 'starting':
+    case 'member':
+    case 'forcing':
+      return admissionOnLossReported(admission, event, effects);
     case 'forced':
     case 'refused':
       return false;
     default:
-      return admissionOnLossReported(admission, event, effects);
+      return applicantOnLossReported(admission, event, effects);
   }
 }
 

@@ -4,7 +4,7 @@
  * only their own groups need not agree on `peers`, and could not found them.
  */
 
-import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { isMajority, membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError, type RaftError } from '../base/errors.ts';
 import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
 import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
@@ -103,7 +103,7 @@ export class InternalGroups {
     const { configuration, lastLogIndex } = directory.status();
     const peers = Object.keys(host.peers) as NodeId[];
     // If the voters were replaced outside the directory, their successors decline: it is then leftover.
-    const guests = [...membersOf(configuration), ...(host.hasLeftDirectory ? peers : [])];
+    const guests = [...membersOf(configuration), ...(isMajority(configuration, new Set(peers)) ? [] : peers)];
     const invitation: Invitation = {
       founders: host.sharedVoters,
       hasSharedGroup: host.hasGroup(SHARED_GROUP),
@@ -144,7 +144,9 @@ export class InternalGroups {
    */
   #areUnused(): boolean {
     const host = this.#host;
-    if (host.usedGroups.size > 0 || !host.sharedVoters.some(isRestoredMarker)) return false;
+    if (host.usedGroups.size > 0 || !host.hasRestoredHistory) return false;
+    // A host that was added later may have tried to use them, in vain.
+    if (!host.sharedVoters.some(isRestoredMarker)) return !host.hasInternalEntries;
     const [shared, directory] = [host.nodeOf(SHARED_GROUP), tablesOfHosts.get(host)?.directory];
     if (shared?.hasUnappliedCommands !== false || !directory?.node.isRunning) return false;
     // The first snapshot brings one key, the id of the history. Until then, nothing is known.

@@ -170,7 +170,7 @@ async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<r
     });
   const others = await Promise.all(links.neighbours.filter((peer) => links.isReachable(peer)).map(ask));
   // An empty replica may be stale. So a quorum decides, unless the operator has given that up.
-  const own = host.hasLeftDirectory ? host.groupsToBackUp : host.storedGroups;
+  const own = host.hasInternalEntries && !host.hasLeftDirectory ? host.storedGroups : host.groupsToBackUp;
   return [...new Set([...own, ...(others.flat() as string[])])];
 }
 

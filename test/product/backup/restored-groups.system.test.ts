@@ -65,7 +65,7 @@ async function replaceAfter(use: (host: RaftHost) => unknown) {
   const kept = await cluster.host('a', options);
   await pay(await kept.openGroup('orders'));
   await expect.poll(() => added.links.isReachable('a' as never)).toBe(true);
-  return { file, kept, added };
+  return { file, kept, added, reopen: () => cluster.host('c', options) };
 }
 
 it('they keep their backups when the internal groups have lost their quorum', async () => {
@@ -105,4 +105,15 @@ it('a backup right after a start notices the groups of the other hosts', async (
   const backup = backUp(await cluster.host('a', onlyGroups), newFile());
 
   await expect(backup).rejects.toThrow(/these groups are not open there: "orders"/);
+});
+
+it('an added host that has tried a lock in vain is backed up again after a rollback', async () => {
+  const { file, added, reopen } = await replaceAfter(() => undefined);
+  await expect(added.locks.query('ledger')).rejects.toMatchObject({ outcome: 'refused' });
+  await added.close();
+
+  const host = await reopen();
+  await pay(await host.openGroup('orders'));
+
+  expect(await backUp(host, file)).toMatchObject({ missing: [] });
 });

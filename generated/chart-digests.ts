@@ -6,7 +6,7 @@
  * with the same hash.
  */
 export const chartDigests = {
-  admission: '5a969d46',
+  admission: 'dc6a901c',
   lockRequest: '311a15d1',
   migration: '361978a7',
   server: 'a71b56c5',

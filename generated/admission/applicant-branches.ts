@@ -39,17 +39,6 @@ export const applicantBranches: readonly Omit<Branch, 'number'>[] = [
   },
   {
     state: 'applicant',
-    on: 'LossReported',
-    guard: 'isEmpty && peerIsBelieved',
-    target: 'applicant.waiting',
-    reenter: false,
-    actions: ['waitForRestore', 'stopAsLost'],
-    looksAgain: false,
-    why: 'Its supervisor restarts it, and as the only voter of a group it would then serve an empty store.',
-    citation: '',
-  },
-  {
-    state: 'applicant',
     on: 'HistoryCommitted',
     guard: null,
     target: 'member',

@@ -1,30 +1,21 @@
 // Generated from spec/machines/admission.machine.ts by tools/generate.
 // Do not edit: change the source and run `npm run generate`.
 
-import type {
-  HistoryCommitted,
-  LossReported,
-  PeerMet,
-  PeersProbed,
-  ReplicationBegan,
-} from '../../spec/admission.ts';
+import type { HistoryCommitted, PeerMet, PeersProbed, ReplicationBegan } from '../../spec/admission.ts';
 import {
   adoptHistory,
   clusterExists,
   inheritDisks,
-  isEmpty,
   isInvited,
   lacksRestore,
   leaderNamesHistory,
   learnHistory,
   noteData,
   peerAwaitsId,
-  peerIsBelieved,
-  stopAsLost,
   waitForMember,
   waitForRestore,
 } from '../../spec/rules/admission.ts';
-import { admissionOnLossReported, admissionOnPeerMet } from './admission.ts';
+import { admissionOnPeerMet } from './admission.ts';
 import * as first from './numbers.ts';
 import type { Admission, StepEffects } from './role.ts';
 
@@ -52,22 +43,6 @@ export function applicantOnReplicationBegan(
   inheritDisks(admission, event, effects);
   noteData(admission);
   return false;
-}
-
-/** Its supervisor restarts it, and as the only voter of a group it would then serve an empty store. */
-export function applicantOnLossReported(
-  admission: Admission,
-  event: LossReported,
-  effects: StepEffects,
-): boolean {
-  if (isEmpty(admission) && peerIsBelieved(admission, event)) {
-    effects.took(first.applicantOnLossReported);
-    waitForRestore(admission, event);
-    stopAsLost(admission, event, effects);
-    admission.role = 'applicant.waiting';
-    return false;
-  }
-  return admissionOnLossReported(admission, event, effects);
 }
 
 /** The cluster is founded. */

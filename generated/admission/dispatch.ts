@@ -26,7 +26,6 @@ import {
   applicantFreeOnPeerMet,
   applicantFreeProbingOnPeersProbed,
   applicantOnHistoryCommitted,
-  applicantOnLossReported,
   applicantOnReplicationBegan,
   applicantWaitingOnPeerMet,
 } from './applicant.ts';
@@ -156,15 +155,11 @@ function dispatchForceRequested(admission: Admission, event: ForceRequested, eff
 
 function dispatchLossReported(admission: Admission, event: LossReported, effects: StepEffects): boolean {
   switch (admission.role) {
-    case 'starting':
-    case 'member':
-    case 'forcing':
-      return admissionOnLossReported(admission, event, effects);
     case 'forced':
     case 'refused':
       return false;
     default:
-      return applicantOnLossReported(admission, event, effects);
+      return admissionOnLossReported(admission, event, effects);
   }
 }
 

@@ -14,7 +14,6 @@ export const admissionOnHistoryCommitted = list(1);
 export const admissionOnPeersProbed = list(1);
 export const startingOnStarted = list(5);
 export const applicantOnReplicationBegan = list(3);
-export const applicantOnLossReported = list(1);
 export const applicantOnHistoryCommitted = list(1);
 export const applicantFreeOnPeerMet = list(3);
 export const applicantFreeProbingOnPeersProbed = list(1);

@@ -146,13 +146,6 @@ export const admission = createMachine({
             actions: ['inheritDisks', 'noteData'],
           },
         ],
-        LossReported: {
-          description:
-            'Its supervisor restarts it, and as the only voter of a group it would then serve an empty store.',
-          guard: 'isEmpty && peerIsBelieved',
-          target: '#admission.applicant.waiting',
-          actions: ['waitForRestore', 'stopAsLost'],
-        },
         HistoryCommitted: {
           description: 'The cluster is founded.',
           target: '#admission.member',

@@ -4,7 +4,7 @@
  * only their own groups need not agree on `peers`, and could not found them.
  */
 
-import { isMajority, membersOf, type NodeId } from '../../generated/vocabulary.ts';
+import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError, type RaftError } from '../base/errors.ts';
 import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
 import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
@@ -103,7 +103,7 @@ export class InternalGroups {
     const { configuration, lastLogIndex } = directory.status();
     const peers = Object.keys(host.peers) as NodeId[];
     // If the voters were replaced outside the directory, their successors decline: it is then leftover.
-    const guests = [...membersOf(configuration), ...(isMajority(configuration, new Set(peers)) ? [] : peers)];
+    const guests = [...membersOf(configuration), ...(host.hasLeftDirectory ? peers : [])];
     const invitation: Invitation = {
       founders: host.sharedVoters,
       hasSharedGroup: host.hasGroup(SHARED_GROUP),

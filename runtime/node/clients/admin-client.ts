@@ -1,6 +1,7 @@
 /** Sends an operator's command to the client ports of a cluster, until a member takes it. */
 
 import {
+  NodeStoppedError,
   NoLeaderError,
   NotLeaderError,
   OutcomeUnknownError,
@@ -155,6 +156,7 @@ function failureOf({ command }: AdminRequest, problems: ReadonlyMap<string, Erro
 
 function isPassedOver(cause: unknown): cause is Error {
   if (cause instanceof ReconfigurationRefusedError) return cause.reason !== 'impossibleChange';
+  if (cause instanceof NodeStoppedError) return cause.outcome === 'refused';
   return [PassedOver, AccessDeniedError, NotLeaderError, NoLeaderError].some((kind) => cause instanceof kind);
 }
 

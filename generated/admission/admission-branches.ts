@@ -23,7 +23,7 @@ export const admissionBranches: readonly Omit<Branch, 'number'>[] = [
     reenter: false,
     actions: ['refuseOwnDisk', 'reportMismatch'],
     looksAgain: false,
-    why: 'This server has forgotten its vote. It reports that, because it may not believe the peer and go on.',
+    why: 'This server has forgotten its vote. It says so, because it may not believe the peer and go on.',
     citation: '',
   },
   {

@@ -47,7 +47,7 @@ export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects
     reportMismatch(admission, event, effects);
     return false;
   }
-  // This server has forgotten its vote. It reports that, because it may not believe the peer and go on.
+  // This server has forgotten its vote. It says so, because it may not believe the peer and go on.
   if (ownDiskIsLost(admission, event)) {
     effects.took(first.admissionOnPeerMet + 1);
     refuseOwnDisk(admission, event, effects);

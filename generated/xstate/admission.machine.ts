@@ -14,7 +14,7 @@ export const admission = createMachine({
       },
       {
         description:
-          'This server has forgotten its vote. It reports that, because it may not believe the peer and go on.',
+          'This server has forgotten its vote. It says so, because it may not believe the peer and go on.',
         guard: 'ownDiskIsLost',
         actions: ['refuseOwnDisk', 'reportMismatch'],
       },

@@ -139,7 +139,7 @@ export class InternalGroups {
   }
 
   /**
-   * A restore creates both groups, for the id of its history and for fencing tokens. A program that never uses
+   * A restore creates both groups, for the id of its history and fencing tokens. A program that never uses
    * them replaces its hosts with `reconfigure` alone, so neither backups nor health may need their quorum.
    */
   #areUnused(): boolean {

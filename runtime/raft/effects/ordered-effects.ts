@@ -76,7 +76,7 @@ export class OrderedEffects implements StepEffects {
   #writing: SaveBatch | null = null;
   /** The log is durable up to here. Only an assertion uses it. */
   #durableIndex: number;
-  /** The term as of the last write that left no earlier entries waiting, or 0. Only that assertion uses it. */
+  /** The term of the last write that left no earlier entries waiting, or 0. Only that assertion uses it. */
   #durableTerm = 0;
   /** Never reset. A write that ends afterwards releases no message, and reports nothing to the core. */
   #stopped = false;

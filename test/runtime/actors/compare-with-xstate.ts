@@ -230,7 +230,7 @@ class Comparison {
     else await Promise.all([this.#actor.send(event), actors.send('a', event).catch(this.#refuse)]);
   }
 
-  /** A refused call changes nothing. A worker may have completed other steps before the one that it refuses. */
+  /** A refused call changes nothing. A worker may have completed other steps before the refused one. */
   async #expectNoEffect(actors: Actors<AnyStateMachine>): Promise<void> {
     const found = (await actors.getSnapshot('a')) as AnyMachineSnapshot | undefined;
     if (this.#isCallRefused) {

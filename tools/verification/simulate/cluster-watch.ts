@@ -25,7 +25,8 @@ import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { allBranches } from '../../lib/chart/all-branches.ts';
 import { checkConfiguration } from './configuration-check.ts';
 import { LeaseCheck, type LeasingServer } from './leader-lease-check.ts';
-import type { BasicPlan, World } from './world.ts';
+import type { BasicPlan } from './plan.ts';
+import type { World } from './world.ts';
 
 /** The fields of a server that the checks read. */
 export interface WatchedServer extends ServerView, LeasingServer {

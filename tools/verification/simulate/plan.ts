@@ -452,3 +452,9 @@ function drawBrokenMinorities(
     mode: random.pick(leadersFail ? (['down', 'isolated'] as const) : failureModes),
   }));
 }
+
+/** The part of a plan that disks, clocks and checks read. */
+export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates'> & {
+  /** Set if the cluster starts from a backup. */
+  readonly isRestored?: true;
+};

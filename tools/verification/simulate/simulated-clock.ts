@@ -3,8 +3,8 @@
 import type { Clock, RunningTimer } from '../../../runtime/raft/clock/clock.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Life } from './life.ts';
-import type { Plan } from './plan.ts';
-import type { BasicPlan, World } from './world.ts';
+import type { BasicPlan, Plan } from './plan.ts';
+import type { World } from './world.ts';
 
 /** The drift and offset of a clock. They persist across crashes. */
 export class ClockFault {

@@ -14,7 +14,8 @@ import type { DiskImage, LogStart, SaveBatch } from '../../../runtime/raft/stora
 import type { DiskView } from '../../../spec/properties/cluster-view.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { DiskIdentity } from './disk-identity.ts';
-import type { BasicPlan, World } from './world.ts';
+import type { BasicPlan } from './plan.ts';
+import type { World } from './world.ts';
 
 /** The smallest unit that a crash keeps or loses: the term and vote, the start of the log, or one entry. */
 type Record = NonNullable<SaveBatch['termAndVote']> | LogStart | LogEntry;

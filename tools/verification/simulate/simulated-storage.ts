@@ -14,8 +14,9 @@ import {
   StorageFailedError,
 } from '../../../runtime/raft/storage/storage-errors.ts';
 import type { Life } from './life.ts';
+import type { BasicPlan } from './plan.ts';
 import type { SimulatedDisk } from './simulated-disk.ts';
-import type { BasicPlan, World } from './world.ts';
+import type { World } from './world.ts';
 
 const damage = { path: 'log', offset: 0, expected: 'a checksum', actual: 'another one' };
 /**

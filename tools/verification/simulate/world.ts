@@ -6,7 +6,7 @@ import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
 import { toBase64 } from '../../trace/base64.ts';
 import { InjectedFaults } from './excuses.ts';
-import type { Plan } from './plan.ts';
+import type { BasicPlan, Plan } from './plan.ts';
 import { Timeline } from './simulated-time.ts';
 
 /** The first violated check of a run. */
@@ -21,12 +21,6 @@ export interface Failure {
 
 /** Receives the lines of a trace; null if no trace is written. */
 export type TraceSink = ((line: string) => void) | null;
-
-/** The part of a plan that disks, clocks and checks read. */
-export type BasicPlan = Pick<Plan, 'seed' | 'onlyHarm' | 'faultRates'> & {
-  /** Set if the cluster starts from a backup. */
-  readonly isRestored?: true;
-};
 
 export class World<OwnPlan extends BasicPlan = Plan> {
   readonly plan: OwnPlan;

@@ -7,9 +7,9 @@ import { describeProblem, type HealthProblem } from '../../../member/health.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
 import { tablesOfHosts } from '../../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../../tables/tables-status.ts';
+import { growProblem } from '../../cluster/grow.ts';
 import type { History } from '../../cluster/history.ts';
 import { historyKeepers } from '../../data-directory/history-keeper.ts';
-import { growProblem } from '../../open/grow.ts';
 import { actorProblems } from './actor-calls.ts';
 import { healthOfMembers } from './member-health.ts';
 

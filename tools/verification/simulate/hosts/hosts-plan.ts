@@ -9,9 +9,8 @@ import { SeededRandom } from '../../../lib/seeded-random.ts';
 import { type DeployPlan, drawDeploys } from '../deploys/deploy-plan.ts';
 import { partitionShapes } from '../faults.ts';
 import type { Cut } from '../partition.ts';
-import type { FaultRates, PlanLimits } from '../plan.ts';
+import type { BasicPlan, FaultRates, PlanLimits } from '../plan.ts';
 import { drawSlowness, type SlowPlan } from '../slow/slow-plan.ts';
-import type { BasicPlan } from '../world.ts';
 import {
   drawLife,
   drawReleases,

@@ -6,7 +6,8 @@ import type { BackupFiles } from '../../../../runtime/node/system/environment.ts
 import { failure, type MemoryFile, MemoryFiles } from '../../../../runtime/node/testing/memory-files.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Life } from '../life.ts';
-import type { BasicPlan, World } from '../world.ts';
+import type { BasicPlan } from '../plan.ts';
+import type { World } from '../world.ts';
 
 export const DATA_DIRECTORY = resolve('/data');
 

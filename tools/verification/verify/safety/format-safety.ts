@@ -7,6 +7,7 @@ import { guarantees, lemmas } from '../../../../spec/lemmas/proof.ts';
 import { OUTSIDE_MODEL } from '../../../../spec/proof/refinement.ts';
 import { invariants, type Violation } from '../../../../spec/properties/invariants.ts';
 import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
+import { admissionSteps } from '../../search/models/admission-steps.ts';
 import { eventOfBranch, nameOfBranch, searchedBranches } from '../../search/searched-branches.ts';
 import { aroundDifference } from '../differences/difference.ts';
 import type { EditedBranches } from './edited-branches.ts';
@@ -104,6 +105,8 @@ function describeLemma(violation: Violation): readonly string[] {
       'NOT SHOWN TO BE SAFE. The chart is outside the proof. It takes a step that the model in spec/proof forbids:',
       `  The model requires that ${violation.name}.`,
     ];
+  if (admissionSteps.lemmas.some(({ id }) => id === violation.id))
+    return [`NOT SHOWN TO BE SAFE. A step of admission breaks lemma ${violation.id}: ${violation.name}.`];
   const lemma = lemmas.find(({ id }) => id === violation.id);
   const guarantee = guarantees.find((one) => lemma !== undefined && one.lemmas.includes(lemma));
   if (lemma === undefined || guarantee === undefined)

@@ -45,6 +45,19 @@ it.each([
   },
 );
 
+it('a group that is restored with one voter acknowledges no write until it has a second', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'x'), 'a', 'b');
+  const [host, other] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  const group = await host.openGroup('orders', { requestLimits: { requestTimeoutMs: 1000 } });
+  expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBe(1);
+
+  await expect(openMap(group, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
+  await other.openGroup('orders');
+  await pay(group);
+
+  expect(group.status().configuration.voters).toEqual(['a', 'b']);
+});
+
 /** a and b are restored, and `use` runs on b. Then c replaces b in the group, and a restarts. */
 async function replaceAfter(use: (host: RaftHost) => unknown) {
   const file = await backupOf('a', 'b');

@@ -211,6 +211,7 @@ describe('processes that change one key with get() and compareAndSet()', () => {
   it.each([
     ['one caller in each', servers],
     ['several in each', servers.flatMap((id) => [id, id, id])],
+    ['all in one', ['n2', 'n2', 'n2', 'n2']],
     ['most on the leader', ['n1', 'n1', 'n1', 'n1', 'n1', 'n2', 'n3']],
   ])('all succeed: %s', async (_, callers) => {
     const counts = await compete(callers);

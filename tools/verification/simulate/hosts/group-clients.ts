@@ -20,6 +20,10 @@ const ACT_TICKS = 100;
 /** Some leader jobs end with a computation that outlasts their lease. */
 const BLOCK_TICKS = 600;
 
+/** Together they span a handover. */
+const ORDERED_KEYS = 10;
+const ORDER_TICKS = 5;
+
 export interface Job<Node = RaftNode> {
   readonly program: Program<unknown>;
   readonly node: Node;
@@ -66,8 +70,30 @@ export class GroupClients {
     const job = this.#jobIn(name, program, random.between(1, random.pick([300, 3000])));
     const { node } = job;
     if (use === 'locks') await holdLock(job, random.pick(LOCK_TTLS_MS));
+    else if (use === 'map' && job.ticks % 2 === 0) await this.#writeInOrder(name, job);
     else if (use === 'map') await program.call('set', () => openMap(node, 'map').set('key', job.ticks));
     else if (use !== 'idle') this.#lead(name, program, job, use === 'rivals');
+  }
+
+  /** Writes each of some keys twice without waiting, while the leader hands over. */
+  async #writeInOrder(name: string, { program, node }: Job): Promise<void> {
+    const { world } = this.#workload;
+    const map = openMap(node, 'order');
+    const writeTwice = async (key: string) => {
+      const first = program.call('set', () => map.set(key, 'running'));
+      await program.sleep(ORDER_TICKS);
+      const outcomes = await Promise.all([first, program.call('set', () => map.set(key, 'done'))]);
+      if (outcomes.some((outcome) => typeof outcome === 'string')) return;
+      const read = await program.call('get', () => map.get(key));
+      if (typeof read !== 'string' && read.result !== 'done')
+        world.fail('order', program.id, `${name}: the key ${key} has kept the older of two values.`);
+    };
+    for (const { program: other } of world.healed ? [] : this.#workload.presentHosts)
+      void other?.call('hand over', async () => await other.nodes.get(name)?.handOver());
+    for (let count = 0; count < ORDERED_KEYS; count += 1) {
+      void writeTwice(`${program.id} ${world.timeline.tick} ${count}`);
+      await program.sleep(ORDER_TICKS);
+    }
   }
 
   #jobIn(name: string, program: HostProgram, ticks: number): Job {

@@ -1,9 +1,8 @@
 /**
- * The order in which nodes, threads, hosts and clients close: end the jobs, hand over, drain the writes,
+ * The order in which nodes, threads, hosts and clients close: end the jobs, drain the writes, hand over,
  * release the clients, stop.
  */
 
-import { assert } from '../base/assert.ts';
 import { type Clock, settledWithin } from './clock/clock.ts';
 import type { PendingWrites } from './requests/pending-writes.ts';
 
@@ -19,7 +18,6 @@ interface ShutdownSteps {
   readonly clock: Clock;
   /** Aborts the signals of the jobs. Resolves when they have ended, and their locks are released. */
   endJobs(): Promise<unknown>;
-  hasJobs?(): boolean;
   handOver?(): Promise<unknown>;
   writes(): readonly PendingWrites[];
   /** Runs after the writes have ended, if there is time left. */
@@ -33,24 +31,23 @@ export async function shutDown(
   { handOver = false, timeoutMs = DEFAULT_TIMEOUT_MS },
 ): Promise<void> {
   const { clock } = steps;
-  let isBusy = () => false;
+  // Later writes do not count: a service may never stop making them.
+  const drain = () => Promise.all(steps.writes().map((writes) => writes.ended()));
+  const lastRefusalMs = clock.nowMs() + Math.max(...REFUSAL_SHARES) * timeoutMs;
   const work = async () => {
     await steps.endJobs();
-    // Before the writes, so that a long import cannot use up the time for it.
-    if (handOver) await steps.handOver?.();
-    // Later writes do not count: a service may never stop making them.
-    const lists = steps.writes().map((writes) => ({ writes, backlog: writes.backlog() }));
-    await Promise.all(lists.map(({ writes, backlog }) => writes.ended(backlog)));
-    isBusy = () => steps.hasJobs?.() === true || lists.some(({ backlog }) => backlog() !== undefined);
+    if (handOver) {
+      // The next leader's job must not run ahead of the writes of this one's. But a write that is stuck must
+      // not use up the time for the handover.
+      await settledWithin(clock, Math.max(0, lastRefusalMs - clock.nowMs()), drain());
+      await steps.handOver?.();
+    }
+    await drain();
     await steps.closeSessions?.();
   };
   const refuse = () => steps.writes().map((writes) => writes.refuseBacklog());
   const timers = REFUSAL_SHARES.map((share) => clock.startTimer(share * timeoutMs, refuse));
   await settledWithin(clock, timeoutMs, work());
   for (const timer of timers) timer.cancel();
-  try {
-    assert(!isBusy(), 'before its deadline, a close stops nothing while a job runs or a write is pending');
-  } finally {
-    await steps.stop();
-  }
+  await steps.stop();
 }

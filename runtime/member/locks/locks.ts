@@ -178,11 +178,6 @@ export class Locks {
     return this.#requests.size > 0;
   }
 
-  /** @internal True while a request of this process waits for its lock, or holds it. */
-  get hasJobs(): boolean {
-    return this.renewedKeys().size > 0;
-  }
-
   /** Call when `reachesLeader` may have changed. */
   observe(): void {
     const reachesLeader = this.#requests.size === 0 ? null : this.#dependencies.reachesLeader();

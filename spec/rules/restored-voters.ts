@@ -6,11 +6,10 @@ import type { ServerState } from '../state.ts';
 const RESTORED_TERM = 1;
 
 /**
- * True until the only voter of a restored group changes the configuration. Commands wait meanwhile, because
- * they would be acknowledged from one disk. @thesis §4.4
+ * True until a second member of such a group votes, or all others are removed. Commands wait meanwhile,
+ * because they would be acknowledged from one disk. @thesis §4.4
  */
-export function awaitsSecondVoter({ configuration, configurations, logStart }: ServerState): boolean {
-  const isAsRestored =
-    logStart.term === RESTORED_TERM && configurations.every(({ index }) => index <= logStart.index);
-  return isAsRestored && configuration.voters.length === 1 && configuration.futureVoters.length > 0;
+export function awaitsSecondVoter({ configuration, snapshot }: ServerState): boolean {
+  if (snapshot?.lastIncludedTerm !== RESTORED_TERM || configuration.voters.length > 1) return false;
+  return configuration.futureVoters.some((id) => snapshot.configuration.futureVoters.includes(id));
 }

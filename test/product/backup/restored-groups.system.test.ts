@@ -46,10 +46,11 @@ it.each([
 );
 
 it('a group that is restored with one voter acknowledges no write until it has a second', async () => {
-  const cluster = await LibraryCluster.restored(await backupOf('a', 'x'), 'a', 'b');
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'x'), 'a', 'b', 'c');
   const [host, other] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
   const group = await host.openGroup('orders', { requestLimits: { requestTimeoutMs: 1000 } });
   expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBe(1);
+  await group.reconfigure([{ kind: 'remove', id: 'c' }]);
 
   await expect(openMap(group, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
   await other.openGroup('orders');

@@ -42,19 +42,26 @@ export class Abort {
   }
 
   /**
-   * Returns an Abort for one request that carries several calls with the same source. Call `end` when it
-   * has settled, with the number of the first calls on which it may have had an effect.
+   * Returns an Abort for one request that carries several calls, and is aborted when they all are. Call `end`
+   * when it has settled, with the number of the first calls on which it may have had an effect.
    */
-  static sharedBy(calls: readonly Abort[]): { abort: Abort; end(count: number): void } {
+  static sharedBy(calls: readonly (Abort | undefined)[]): { abort: Abort; end(count: number): void } {
     const abort = new Abort();
+    const sources = new Set(calls.map((call) => call?.source));
     let carried = calls;
     const end = (count: number) => {
-      for (const call of carried.slice(0, count)) call.commandCount += abort.commandCount;
+      for (const call of carried.slice(0, count)) if (call) call.commandCount += abort.commandCount;
       carried = [];
     };
     for (const call of calls)
-      call.listeners.push(() => {
+      call?.listeners.push(() => {
         if (carried.length === 0) return;
+        sources.delete(call.source);
+        if (sources.size > 0) {
+          // The request goes on for the others.
+          call.commandCount += 1;
+          return;
+        }
         // First, because a request that has not left the process is withdrawn, and then does not count.
         abort.abort();
         end(calls.length);

@@ -90,6 +90,23 @@ describe('overlapping writes of one key', () => {
     expect(await resultOf(map.get('key'))).toBe(2);
   });
 
+  it('are withdrawn together if their command has not been sent', async () => {
+    const [map, stop] = [mapOf('n2'), new AbortController()];
+    cluster.bytesPerMs = 200;
+    const others = Promise.all(times(600, (at) => map.set(`${at}`, at)));
+    const writes = [
+      map.compareAndSet('key', undefined, 1, { signal: stop.signal }),
+      map.set('key', 2, { signal: stop.signal }),
+    ];
+    await cluster.advance(1);
+
+    stop.abort();
+
+    for (const write of writes) await expect(write).rejects.toMatchObject({ outcome: 'refused' });
+    await resultOf(others);
+    expect(await resultOf(map.update('key', (value) => value))).toBeUndefined();
+  });
+
   it('share one timeout if there is no leader', async () => {
     cluster.isolate('n2');
 

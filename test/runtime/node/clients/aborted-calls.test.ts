@@ -24,13 +24,14 @@ describe.each(['client', 'node'] as const)('on a %s', (kind) => {
     const writes = [
       commands.add(1, { signal }),
       prices.set('pear', 1, { signal }),
-      prices.delete('pear', { signal }),
+      prices.delete('fig', { signal }),
       prices.compareAndSet('plum', 1, 2, { signal }),
     ].map(endOf);
     const others = [
       queries.count(undefined, { signal }),
       state.counts.get('count', { signal }),
       state.counts.entries({ limit: 1, signal }),
+      prices.delete('pear', { signal }),
       prices.update('pear', () => 1, { signal }),
       process.locks.query(undefined, { signal }),
       process.whileLeading(() => {}, { name: 'job', signal }),

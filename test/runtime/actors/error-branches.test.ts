@@ -310,3 +310,63 @@ describe('a result that cannot be stored', () => {
 });
 
 type Spawn = (name: string) => AnyActorRef;
+
+it.each(['guard', 'assign'])(
+  'a method of a stored error that throws in %s takes no onError',
+  async (kind) => {
+    const src = fromPromise(() =>
+      Promise.reject(Object.assign(new Error('busy'), { headers: new Headers() })),
+    );
+    const read = ({ event }: { event: object }) => Object(event).error.headers.get('retry-after');
+    const onError = kind === 'guard' ? { guard: read } : { actions: assign({ seconds: read }) };
+    const { orders } = await open(
+      orderWith(createMachine({ context: {}, invoke: { src, onError } } as never)),
+    );
+    const { errors } = startWorker(orders);
+
+    await orders.start('a');
+
+    await expect.poll(() => String(errors)).toContain('may have called a method of a stored error');
+    expect((await orders.getSnapshot('a'))?.value).toBe('paying');
+  },
+);
+
+describe('a named action', () => {
+  const orderOf = (actions: object) => {
+    const payment = createMachine({ context: () => ({ items: [] }), entry: Object.keys(actions) });
+    return orderWith(payment.provide({ actions } as never));
+  };
+
+  async function run(ofSender: object, ofWorker: object) {
+    const { cluster, orders } = await open(orderOf(ofSender));
+    await orders.start('a');
+    const { errors } = startWorker(openActors(cluster, orderOf(ofWorker)));
+    await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
+    return errors.map(String);
+  }
+
+  it('runs in the worker if the sender has a placeholder, and not again if it has the same', async () => {
+    const calls: string[] = [];
+    const shared = { same: () => calls.push('same'), stored: async () => calls.push('stored') };
+
+    await run(
+      { first() {}, ...shared, last() {} },
+      { first: () => calls.push('first'), ...shared, last: () => calls.push('last') },
+    );
+
+    expect(calls).toEqual(['same', 'first', 'stored', 'last']);
+  });
+
+  it.each(['within', 'after'])(
+    'runs once, and is reported, if it changes its context %s the step',
+    async (when) => {
+      let runs = 0;
+      const push = (scope: object) => Object(scope).context.items.push(++runs);
+      const add = when === 'within' ? push : async (scope: object) => push(scope);
+
+      const errors = await run({ add }, { add });
+
+      expect([runs, errors]).toEqual([1, [expect.stringContaining('"add" has changed its copy')]]);
+    },
+  );
+});

@@ -43,6 +43,15 @@ export const actorBugs: readonly KnownBug[] = [
     to: '',
   },
   {
+    id: 'events-overtake',
+    name: 'the calls of one process for one actor do not wait for each other',
+    why: 'An event that is retried after a conflict or a leader change is applied after a later one.',
+    simulation: { mode: 'actors', check: 'event order', firstSeed: 1 },
+    path: 'runtime/actors/call-queues.ts',
+    from: 'this.#queues.set(address, queue);',
+    to: '',
+  },
+  {
     id: 'mail-dropped',
     name: 'a message to an actor that is not running is dropped',
     why: 'A transfer is debited and never credited, and no problem is listed.',

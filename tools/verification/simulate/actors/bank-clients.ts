@@ -26,13 +26,16 @@ type Bank = Record<'account' | 'payment', Actors<AnyStateMachine>> & {
   readonly workers: readonly ActorWorker[];
 };
 
+type Transfer = { from: string; to: string; sender: Bank['account']; isAcknowledged: boolean };
+
 export class BankClients {
   readonly #workload: Workload;
   readonly #random: SeededRandom;
   readonly #banks = new WeakMap<HostProgram, Bank>();
   /** The amount of each transfer and payment, in cents. */
   readonly #cents = new Map<string, number>();
-  readonly #transfers = new Map<string, { from: string; to: string; isAcknowledged: boolean }>();
+  /** In the order of their calls. */
+  readonly #transfers = new Map<string, Transfer>();
   /** Each payment has started between these ticks. */
   readonly #payments = new Map<string, { earliest: number; latest: number }>();
   /** By account, the number of its latest booking that has succeeded. */
@@ -84,7 +87,7 @@ export class BankClients {
       return void (await call(() => account.send(from, { type: 'close' })));
     const transfer = async () => {
       const { id, amount } = this.#newAmount(version);
-      const record = { from, to, isAcknowledged: false };
+      const record = { from, to, sender: account, isAcknowledged: false };
       this.#transfers.set(id, record);
       const type = version > 1 && random.chance(0.3) ? 'give' : 'transfer';
       const outcome = await call(() => account.send(from, { type, id, amount, to }));
@@ -201,6 +204,27 @@ export class BankClients {
     return isSettled && (await account.metrics()).stored.tasks === 0;
   }
 
+  /** The keys of an account's entries are in the order in which it has applied them. */
+  #auditOrder(account: string, entries: ReadonlyMap<string, Entries>): void {
+    const idsIn = (owner: string, prefix: string) =>
+      Object.keys(entries.get(owner) ?? {}).flatMap((key) =>
+        key.startsWith(prefix) ? key.slice(prefix.length) : [],
+      );
+    const check = (sent: string[], applied: string[]) => {
+      const expected = sent.filter((id) => applied.includes(id));
+      const early = applied.filter((id) => sent.includes(id)).find((id, at) => id !== expected[at]);
+      if (early !== undefined)
+        this.#fail('event order', `${early} has overtaken an earlier transfer from ${account}.`);
+    };
+    const [debits, transfers] = [idsIn(account, 'debit '), [...this.#transfers]];
+    for (const each of new Set(transfers.map(([, { sender }]) => sender)))
+      check(
+        transfers.flatMap(([id, { sender }]) => (sender === each ? id : [])),
+        debits,
+      );
+    for (const to of ACCOUNTS) check(debits, idsIn(to, 'credit '));
+  }
+
   async #audit({ account, payment }: Bank): Promise<void> {
     const entries = new Map<string, Entries>();
     for (const id of ACCOUNTS) {
@@ -208,6 +232,7 @@ export class BankClients {
       entries.set(id, context.entries);
       if (context.count !== (this.#booked.get(id) ?? 0)) this.#fail('outbox', `${id} lacks bookings.`);
     }
+    for (const id of ACCOUNTS) this.#auditOrder(id, entries);
     let keptCount = (await account.metrics()).stored.messages;
     for (const [id, { from, to, isAcknowledged }] of this.#transfers) {
       const [debit, credit] = [entries.get(from)?.[`debit ${id}`], entries.get(to)?.[`credit ${id}`]];

@@ -1,6 +1,6 @@
 /** Many processes import at once. Their writes must succeed, and must not cross the links again and again. */
 
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { type NodeWithStore, openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { SharedStore } from '../../../../runtime/member/shared-store.ts';
 import type { HostProgram } from '../hosts/host-program.ts';
@@ -58,10 +58,10 @@ export class ManyWriters {
       propose: (command) => member.relay('command', command),
       read: (query) => member.relay('query', query),
     });
-    const [map, value] = [openMap({ sharedStore }, 'import'), 'x'.repeat(IMPORT.valueBytes)];
+    const value = 'x'.repeat(IMPORT.valueBytes);
     for (let left = IMPORT.values / writerCount; left > 0; left -= 1)
       void program.call('import', async () => {
-        await map
+        await unmergedMap({ sharedStore }, 'import')
           .set('key', value)
           .catch((error) => program.world.fail('import', program.id, `A write has failed: ${error}`));
         this.pendingCount -= 1;
@@ -71,4 +71,13 @@ export class ManyWriters {
   #nodeOf({ openNodes }: HostProgram): RaftNode {
     return openNodes.get(this.#group.name) as RaftNode;
   }
+}
+
+/**
+ * A map that has the windows of its process, but its own queue for each key. Writes through many of them load
+ * the links like those of different keys, and need the memory of one.
+ */
+export function unmergedMap({ sharedStore: store }: NodeWithStore, name: string) {
+  const [read, change, follow] = [store.read.bind(store), store.change.bind(store), store.follow.bind(store)];
+  return openMap({ sharedStore: { ...store, read, change, follow } }, name);
 }

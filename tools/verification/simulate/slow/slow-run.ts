@@ -14,7 +14,7 @@ import { Recovery } from '../hosts/recovery.ts';
 import type { HostDependencies, SimulatedHost } from '../hosts/simulated-host.ts';
 import type { WatchedGroup } from '../hosts/watched-groups.ts';
 import { Workload } from '../hosts/workload.ts';
-import { ManyWriters } from './many-writers.ts';
+import { ManyWriters, unmergedMap } from './many-writers.ts';
 import { deadlinesOf, IMPORT, LARGE_BYTES, MAX_SYNC_TICKS, ONSET, type SlowPlan } from './slow-plan.ts';
 import { notes } from './slow-programs.ts';
 
@@ -87,7 +87,7 @@ export class SlowRun {
     const write = (program: HostProgram, make: () => Promise<unknown>) =>
       program.call('write', () => make().catch((error) => world.fail('write', program.id, String(error))));
     const set = (key: string, bytes: number) => (program: HostProgram, random: SeededRandom) => {
-      const map = openMap(nodeOf(program, random), 'map');
+      const map = unmergedMap(nodeOf(program, random), 'map');
       return write(program, () => map.set(key, 'x'.repeat(bytes)));
     };
     for (const key of ['a', 'b', 'c']) workload.repeat(key, 200, set(key, 10));
@@ -144,7 +144,7 @@ export class SlowRun {
     await this.#await(check, deadlinesOf(this.#plan)[check], () => {
       // The writes go on all the time, because a leader notices a slow disk only by them.
       for (const group of world.timeline.tick % 20 === 0 ? pending : []) {
-        const map = openMap(program.openNodes.get(group.name) as RaftNode, 'map');
+        const map = unmergedMap(program.openNodes.get(group.name) as RaftNode, 'map');
         const isForSuccessor = !this.#terms.has(group);
         void program.call('set', () => map.set('a', '').then(() => isForSuccessor && pending.delete(group)));
       }

@@ -45,6 +45,12 @@ describe('a map', () => {
       });
   });
 
+  it('ends a watch with the error of an onListed that rejects', async () => {
+    const watch = carts('n1').watch({ onListed: () => Promise.reject(new Error('not ready')) });
+
+    await expect(resultOf(watch.next())).rejects.toThrow('not ready');
+  });
+
   it('shares no keys with other maps, whatever their names are', async () => {
     const names = ['a', 'a/', 'a/1', '1/a', 'ä', '\0'];
     for (const name of names) await resultOf(openMap(cluster.node('n1'), name).set('1/x', name));

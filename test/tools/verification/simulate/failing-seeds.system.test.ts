@@ -12,6 +12,12 @@ const ADVICE =
 it.each([
   ['--slow --seed 5015', 'a lock expires while its member receives a snapshot', 'lock', /lost its lock/],
   [
+    '--slow --seed 9090',
+    'votes wait behind a snapshot, so a second election follows',
+    'transfer',
+    /No successor/,
+  ],
+  [
     '--slow --seed 2003',
     'writes time out at a member that needs over 20 s for a snapshot',
     'import',

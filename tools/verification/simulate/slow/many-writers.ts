@@ -77,7 +77,7 @@ export class ManyWriters {
  * A map that has the windows of its process, but its own queue for each key. Writes through many of them load
  * the links like those of different keys, and need the memory of one.
  */
-export function unmergedMap({ sharedStore: store }: NodeWithStore, name: string) {
+export function unmergedMap({ sharedStore: store }: NodeWithStore, name: string, skipsWindows = false) {
   const [read, change, follow] = [store.read.bind(store), store.change.bind(store), store.follow.bind(store)];
-  return openMap({ sharedStore: { ...store, read, change, follow } }, name);
+  return openMap({ sharedStore: { ...(skipsWindows ? {} : store), read, change, follow } }, name);
 }

@@ -5,7 +5,6 @@ import { RequestTimeoutError } from '../../../../runtime/base/errors.ts';
 import type { MachineStore } from '../../../../runtime/member/machines/machine-store.ts';
 import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
-import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { defaultRequestLimits } from '../../../../runtime/raft/requests/request-limits.ts';
 import { isLeader } from '../../../../spec/properties/cluster-view.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
@@ -144,8 +143,13 @@ export class SlowRun {
     await this.#await(check, deadlinesOf(this.#plan)[check], () => {
       // The writes go on all the time, because a leader notices a slow disk only by them.
       for (const group of world.timeline.tick % 20 === 0 ? pending : []) {
-        const map = unmergedMap(program.openNodes.get(group.name) as RaftNode, 'map');
         const isForSuccessor = !this.#terms.has(group);
+        // The earlier of these writes may fill the window for longer than the successor needs.
+        const map = unmergedMap(
+          defined(program.openNodes.get(group.name)),
+          'map',
+          isForSuccessor && check === 'transfer',
+        );
         void program.call('set', () => map.set('a', '').then(() => isForSuccessor && pending.delete(group)));
       }
       return pending.size === 0 ? null : `No successor of ${old.id} has taken a write.`;

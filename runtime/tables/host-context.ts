@@ -30,7 +30,7 @@ export interface HostContext {
   followSharedGroup(): Promise<void>;
   activeShard(id: number): NewShard | undefined;
   shard(id: number): Promise<OpenShard>;
-  clientOf(store: SharedStore, shard: NewShard): ShardClient;
+  clientOf(store: SharedStore, shard: NewShard, table?: string): ShardClient;
   changed(ms: number): Promise<void>;
   wake(): void;
 }

@@ -129,7 +129,7 @@ export class LocalReplicas {
     replica.running = { node, advisor };
     void runShard({ name, id, node, advisor, tables }).then(() => this.#writes.delete(id));
     tables.space.track(id, node);
-    const client = tables.clientOf(store, replica);
+    const client = tables.clientOf(store, replica, name);
     watchState(store, (state) => {
       client.updateState(state);
       tables.wake();

@@ -25,6 +25,7 @@ interface CallingHost {
   readonly clock: Clock;
 }
 
+type Relay = Pick<SharedStore, 'relay'>;
 type StoreCall = 'command' | 'query';
 
 /** Each call starts with the shard id, as a 64-bit float. */
@@ -39,7 +40,7 @@ export function remoteStore(id: number, members: readonly string[], host: Callin
 }
 
 /** Serves the requests that other hosts forward. `storeOf` rejects if there is no local replica. */
-export function serveShardCalls({ calls }: Links, storeOf: (id: number) => Promise<SharedStore>): void {
+export function serveShardCalls({ calls }: Links, storeOf: (id: number) => Promise<Relay>): void {
   for (const kind of ['command', 'query'] as const)
     calls.handle(kind, async (call) => {
       const view = new DataView(call.buffer, call.byteOffset, call.length);

@@ -1,5 +1,6 @@
 /** Copies the rows of a key range from one shard to another, and then the changes to them. */
 
+import { FlightLimit } from '../member/flight-limit.ts';
 import { MapChanges, type UnreadChange } from '../member/maps/map-changes.ts';
 import type { RangeFollower } from '../member/range-follower.ts';
 import type { SharedStore } from '../member/shared-store.ts';
@@ -19,8 +20,14 @@ const BYTES_PER_WRITE = 256 * 1024;
 const MAX_WRITES_PER_ROUND = 16;
 /** The source is sealed (stops serving the range) once at most this many changes remain to be copied. */
 const SEAL_BACKLOG = 200;
-/** A round takes no further writes once it has this many bytes. */
-const BYTES_PER_ROUND = 4 * 1024 * 1024;
+/** Writers may add this share of what is copied, so a range grows by at most a third while it migrates. */
+const WRITERS_SHARE = 1 / 4;
+/** Writers may exceed their share by this much, so that a light load never waits. */
+const BURST_BYTES = 256 * 1024;
+/** Copying a row, however small, takes about as long as copying this many bytes. */
+const ROW_OVERHEAD_BYTES = 128;
+/** Hosts of earlier releases hold no write back. The copy stops chasing them after losing so many rounds. */
+const MAX_LOST_ROUNDS = 8;
 /**
  * Up to this many bytes of final changes are sent in the command that activates the target. Writers are then
  * blocked for only two commits: the seal and the activation.
@@ -33,11 +40,12 @@ export interface MigratingShards {
   readonly migration: Migration;
   readonly source: SharedStore;
   readonly target: SharedStore;
-  /** True if an earlier attempt has failed. It may have sealed the range, so that clients are waiting. */
-  readonly isRetry: boolean;
   /** True once the local replica has stopped, or another attempt has ended the migration. */
   readonly isAbandoned: () => boolean;
   readonly pause: (ms: number) => Promise<void>;
+  readonly nowMs: () => number;
+  /** Receives a function that says whether writes to the source should wait for the copy. */
+  readonly holdWritesWhile: (isBehind: () => boolean) => void;
 }
 
 export class RowCopy {
@@ -46,6 +54,12 @@ export class RowCopy {
   /** Reads the values of a large range only when it is their turn, or the host would hold them twice. */
   readonly #changes = new MapChanges();
   readonly #follower: RangeFollower;
+  /** The size of a round. More than the links can carry would only delay the reads that share them. */
+  readonly #limit = new FlightLimit();
+  /** The number of changes that the current round has left, and `#writtenBytes` at its start. */
+  #round = { left: 0, writtenBytes: 0 };
+  /** How much writers may add in the current round. Negative if writes in flight have overdrawn it. */
+  #creditBytes = BURST_BYTES;
   #isClosed = false;
 
   /** `isOurs` holds as long as the target has this attempt's fencing token. */
@@ -58,15 +72,24 @@ export class RowCopy {
   /** Copies until the source should be sealed. Resolves with false if another leader has taken over. */
   async catchUp(): Promise<boolean> {
     const changes = this.#changes;
-    const pace = new CopyPace(this.#shards.isRetry ? MAX_WRITES_PER_ROUND : 1);
-    while (this.#isWanted) {
+    this.#shards.holdWritesWhile(() => this.#isWanted && this.#addedBytes > this.#creditBytes);
+    for (let lostRounds = 0; this.#isWanted; ) {
       const { hasReadPairs } = this.#follower;
       const before = changes.count;
-      const writes = takeWrites(changes, pace.writes);
+      const writes = takeWrites(changes, this.#limit.bytes);
       const left = changes.count;
+      this.#round = { left, writtenBytes: this.#writtenBytes };
       if (!(await this.#send(writes))) return false;
-      if (hasReadPairs) pace.recordRound({ before, left, after: changes.count });
-      if (pace.shouldSeal) return true;
+      const addedBytes = this.#addedBytes;
+      if (addedBytes === 0 || this.#creditBytes >= 0) lostRounds = 0;
+      else if (hasReadPairs && changes.count >= before) lostRounds += 1;
+      // Reads wait from the seal on, so a few large rows are too much as well.
+      const isSmall = left === 0 && changes.count <= SEAL_BACKLOG && addedBytes <= FINAL_BYTES;
+      // If the source has compacted changes that were not read yet, the range is being listed again.
+      if (hasReadPairs && this.#follower.hasReadPairs && isSmall) return true;
+      if (lostRounds === MAX_LOST_ROUNDS) return true;
+      const copiedBytes = bytesOf(writes) + (before - left) * ROW_OVERHEAD_BYTES;
+      this.#creditBytes = Math.min(this.#creditBytes - addedBytes, BURST_BYTES) + copiedBytes * WRITERS_SHARE;
     }
     return false;
   }
@@ -81,7 +104,7 @@ export class RowCopy {
       const isComplete = this.#follower.hasRead(sealedAt);
       // Wait until all changes up to the seal have been read. Activating the target without one of them would
       // lose a write that the source has acknowledged.
-      const writes = isComplete ? takeWrites(changes, MAX_WRITES_PER_ROUND) : [];
+      const writes = isComplete ? takeWrites(changes, Math.max(this.#limit.bytes, FINAL_BYTES)) : [];
       if (isComplete && changes.count === 0 && bytesOf(writes) <= FINAL_BYTES) return writes.map(nested);
       if (!(await this.#send(writes))) return null;
     }
@@ -97,12 +120,29 @@ export class RowCopy {
     return !this.#isClosed && !this.#shards.isAbandoned();
   }
 
+  get #writtenBytes(): number {
+    const { appliedBytes, writeCount } = this.#shards.source.local;
+    return appliedBytes + writeCount * ROW_OVERHEAD_BYTES;
+  }
+
+  /**
+   * An upper bound for the growth of the backlog in this round, whose values are not all read yet. Writes to
+   * the rows that stay count only if others go to the range.
+   */
+  get #addedBytes(): number {
+    const { left, writtenBytes } = this.#round;
+    return this.#follower.hasReadPairs && this.#changes.count <= left ? 0 : this.#writtenBytes - writtenBytes;
+  }
+
   async #send(writes: readonly Write[]): Promise<boolean> {
-    const { target, pause } = this.#shards;
+    const { target, pause, nowMs } = this.#shards;
+    const sentMs = nowMs();
     if (writes.length === 0) await pause(POLL_INTERVAL_MS);
     // Every write checks the token: a delayed write of a deposed leader would overwrite newer values.
     const responses = writes.map(({ operations }) => changeIf(target, [this.#isOurs], operations));
-    return (await Promise.all(responses)).every(({ succeeded }) => succeeded);
+    const results = await Promise.all(responses);
+    this.#limit.noteResponse(bytesOf(writes), { sentMs, nowMs: nowMs() }, writes.length > 0);
+    return results.every(({ succeeded }) => succeeded);
   }
 }
 
@@ -112,9 +152,9 @@ interface Write {
 }
 
 /** Each key occurs at most once, so the writes may be applied in any order. */
-function takeWrites(changes: MapChanges, maxWrites: number): readonly Write[] {
+function takeWrites(changes: MapChanges, maxBytes: number): readonly Write[] {
   const writes: Write[] = [];
-  while (changes.count > 0 && writes.length < maxWrites && bytesOf(writes) < BYTES_PER_ROUND)
+  while (changes.count > 0 && writes.length < MAX_WRITES_PER_ROUND && bytesOf(writes) < maxBytes)
     writes.push(takeWrite(changes));
   return writes;
 }
@@ -143,36 +183,4 @@ function bytesOf(writes: readonly Write[]): number {
 
 function nested({ operations }: Write): Operation {
   return { kind: 'txn', comparisons: [], success: operations, failure: [] };
-}
-
-/** The backlog, as the number of changes not yet copied, at three points in a round. */
-interface CopyRound {
-  /** At the start of the round. */
-  readonly before: number;
-  /** After the round took the changes that it will copy. */
-  readonly left: number;
-  /** After the round's writes to the target. Includes the changes that clients made meanwhile. */
-  readonly after: number;
-}
-
-/**
- * Decides how much to copy per round, and when to seal the source. Client writes queue behind each round, so
- * rounds grow only if clients change rows about as fast as they are copied.
- */
-class CopyPace {
-  /** The maximum number of writes to the target in the next round. */
-  writes: number;
-  /** True once the backlog is small, or further rounds would not shrink it. */
-  shouldSeal = false;
-
-  constructor(writes: number) {
-    this.writes = writes;
-  }
-
-  /** Call after each round that started after the initial scan of the rows had finished. */
-  recordRound({ before, left, after }: CopyRound): void {
-    const mayGrow = left > 0 && this.writes < MAX_WRITES_PER_ROUND;
-    if (after <= SEAL_BACKLOG || (after >= before && !mayGrow)) this.shouldSeal = true;
-    else if (mayGrow && 2 * (before - after) < before - left) this.writes *= 2;
-  }
 }

@@ -79,18 +79,19 @@ async function runMigration(shard: LocalShard, migration: Migration): Promise<vo
     while (isRunning && !migrationOf(shard)?.isCancelRequested) await tables.changed(POLL_INTERVAL_MS);
   };
   const isObsolete = () => migrationOf(shard)?.number !== migration.number;
-  tables.attempts.running.add(id);
+  tables.attempts.running.set(id, () => false);
   try {
     await migrate({
       migration,
       host: node.id,
-      isRetry: earlier !== undefined,
       source: node.sharedStore,
       target,
       targetRange,
       // The attempt outlasts this host's leadership. The fencing token keeps it apart from any later one.
       isAbandoned: () => node.isStopped || isObsolete(),
       pause: (ms) => tables.changed(ms),
+      nowMs: () => tables.nowMs(),
+      holdWritesWhile: (isBehind) => tables.attempts.running.set(id, isBehind),
       cancellation: awaitRequest(),
       record: (outcome) =>
         tables.change(name, (record) => record && endMigration(record, migration.number, outcome)),

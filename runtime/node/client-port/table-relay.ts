@@ -53,8 +53,8 @@ export class TableRelay {
     // A scan must be able to take its hold on a full host, so that the table can be read and cleaned up.
     if (command?.kind === 'txn' && takesSpace(command) && !command.success.every(isHoldChange))
       tables.space.checkSpace(tables.activeShard(id)?.members ?? []);
-    const { store } = await tables.shard(id);
-    return await store.relay(kind, bytes).catch((cause: unknown) => {
+    const { client } = await tables.shard(id);
+    return await client.relay(kind, bytes).catch((cause: unknown) => {
       if (!(cause instanceof NodeStoppedError)) throw cause;
       // Only this replica has stopped. The client would take the error to be about the whole host.
       const message = `The replica of the shard ${id} has stopped. Try again.`;

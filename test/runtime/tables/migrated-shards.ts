@@ -21,7 +21,8 @@ export const places: ShardRange = { start: 'a' as ByteString, end: null };
 export const leading = {
   targetRange: null,
   host: 'h1',
-  isRetry: false,
+  nowMs: () => 0,
+  holdWritesWhile: () => undefined,
   isAbandoned: () => false,
   pause: () => new Promise<void>((resolve) => setImmediate(resolve)),
   cancellation: new Promise<never>(() => undefined),

@@ -214,22 +214,17 @@ it('blocks writers for only one command on each shard', async () => {
   expect(await rowsIn(target)).toHaveLength(1250);
 });
 
-it.each([
-  { changed: 30, rounds: 'stay small', most: 1 },
-  { changed: 300, rounds: 'grow', most: 4 },
-  { changed: 1800, rounds: 'cannot keep up', most: 16 },
-])(
-  'terminates if clients change $changed rows per round, with the rounds $rounds',
-  async ({ changed, most }) => {
+it.each([30, 300, 1800])(
+  'terminates if clients that are not held back change %i rows per round',
+  async (changed) => {
     const [source, target] = await openParts();
     const rows = manyRows('row', Math.max(900, changed));
     await writeRows(source, rows);
-    const writes = { open: 0, most: 0, count: 0 };
+    const writes = { open: 0, count: 0 };
     let changing: Promise<unknown> = Promise.resolve();
     const busy = replacingChange(target, async (command) => {
       if (writes.count++ > 200) throw new Error('The old part never stops answering.');
       const isFirst = writes.open++ === 0;
-      writes.most = Math.max(writes.most, writes.open);
       const changeRows = async () =>
         (await stateOf(source)).places && writeRows(source, rows.slice(0, changed));
       if (isFirst) changing = changeRows();
@@ -239,7 +234,6 @@ it.each([
 
     expect(await migrate({ migration: migrationOf(1), ...leading, source, target: busy })).toBe(true);
 
-    expect(writes.most).toBe(most);
     expect(await rowsIn(target)).toHaveLength(rows.length);
   },
 );

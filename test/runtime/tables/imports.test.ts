@@ -1,0 +1,68 @@
+/** Writers that are faster than a migration are slowed down, and no call fails. */
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { SharedStore } from '../../../runtime/member/shared-store.ts';
+import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
+import { INCOMING } from '../../../runtime/tables/shard-state.ts';
+import { openTable } from '../../../runtime/tables/table.ts';
+import { VirtualHosts } from '../groups/virtual-hosts.ts';
+
+const NAMES = ['h1', 'h2', 'h3'];
+const MIB = 2 ** 20;
+const keyOf = (row: number) => `${100_000 + row}`;
+
+/** The shard has its leader on h1, a follower on h2, and no replica on h3. */
+async function openImport(writer: string, rowBytes: number, partBytes = 64 * MIB) {
+  const hosts = new VirtualHosts(NAMES);
+  onTestFinished(async () => void (await Promise.all(NAMES.map((id) => hosts.host(id).close()))));
+  await hosts.table('rows', { splitBy: 'range', copies: 2, partBytes });
+  const table = await hosts.settle(openTable<string>(hosts.host(writer), 'rows', { splitBy: 'range' }));
+  const value = 'x'.repeat(rowBytes);
+  let rows = 0;
+  const importWhile = async (goesOn: (bytes: number) => boolean) => {
+    while (goesOn(rows * rowBytes))
+      await Promise.all(Array.from({ length: MIB / 4 / rowBytes }, () => table.set(keyOf(rows++), value)));
+    return rows * rowBytes;
+  };
+  return { hosts, table, importWhile };
+}
+
+/** Lets the commands of migrations share a slow link to their target. */
+function slowDownCopies(hosts: VirtualHosts, bytesPerMs: number): void {
+  const { clock } = hosts.host('h1');
+  const { change } = SharedStore.prototype;
+  let freeAtMs = 0;
+  const spy = vi.spyOn(SharedStore.prototype, 'change');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async function (this: SharedStore, command, abort) {
+    if (command.kind === 'txn' && command.comparisons[0]?.key === INCOMING) {
+      freeAtMs = Math.max(freeAtMs, clock.nowMs()) + encodeRequest(command).length / bytesPerMs;
+      await new Promise<void>((resolve) => clock.startTimer(freeAtMs - clock.nowMs(), resolve));
+    }
+    return await change.call(this, command, abort);
+  });
+}
+
+it.each([
+  ['the leader', 1024, 'h1'],
+  ['a follower', 131_072, 'h2'],
+  ['a host without a replica', 8192, 'h3'],
+])('a split slows down an import through %s with rows of %i bytes', async (_, rowBytes, writer) => {
+  const { hosts, table, importWhile } = await openImport(writer, rowBytes);
+  await hosts.settle(importWhile((bytes) => bytes < 3 * MIB));
+  slowDownCopies(hosts, 700);
+  const { clock } = hosts.host(writer);
+  let longestReadMs = 0;
+  const read = async () => {
+    for (let startMs = clock.nowMs(); table.parts.length === 1; startMs = clock.nowMs()) {
+      await table.get(keyOf(1));
+      longestReadMs = Math.max(longestReadMs, clock.nowMs() - startMs);
+    }
+  };
+
+  const importing = importWhile((bytes) => table.parts.length === 1 && bytes < 24 * MIB);
+  const [importedBytes] = await hosts.settle(Promise.all([importing, read(), table.split(keyOf(1))]));
+
+  expect(longestReadMs).toBeLessThan(1000);
+  expect(importedBytes).toBeLessThan(24 * MIB);
+});

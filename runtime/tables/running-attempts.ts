@@ -37,19 +37,21 @@ export class RunningAttempts {
     return other !== this.#host.id && isRunning === 1;
   }
 
-  /** What a write to the shard must wait for, if `runner` is migrating it. Never rejects. */
-  hold(shard: number, runner: string | undefined): Promise<void> | undefined {
-    if (runner === undefined || this.#holds.has(shard)) return this.#holds.get(shard);
-    const hold = this.#waitForCopy(runner, shard).then(() => void this.#holds.delete(shard));
+  /** What a write to the shard must wait for. `runner` is the host that migrates it. Never rejects. */
+  hold(shard: number, runner: string | undefined, growsTooFast: () => boolean): Promise<void> | undefined {
+    if (this.#holds.has(shard) || (runner === undefined && !growsTooFast())) return this.#holds.get(shard);
+    const hold = this.#wait(shard, runner ?? this.#host.id, growsTooFast).then(() => {
+      this.#holds.delete(shard);
+    });
     this.#holds.set(shard, hold);
     return hold;
   }
 
-  async #waitForCopy(runner: string, shard: number): Promise<void> {
+  async #wait(shard: number, runner: string, growsTooFast: () => boolean): Promise<void> {
     const clock = this.#host.backgroundClock;
     for (const endMs = clock.nowMs() + MAX_HOLD_MS; clock.nowMs() < endMs; ) {
       const [, isBehind] = await this.#ask(runner, shard, Math.min(PATIENCE_MS, endMs - clock.nowMs()));
-      if (isBehind !== 1) return;
+      if (isBehind !== 1 && !growsTooFast()) return;
       await new Promise<void>((resolve) => clock.startTimer(POLL_INTERVAL_MS, resolve));
     }
   }

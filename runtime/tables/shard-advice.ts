@@ -16,6 +16,10 @@ const KEYS_PER_PAGE = 2000;
  * HistoryCompactor, so that the history normally still has them.
  */
 const SAMPLED_WRITES = 1000;
+/** Keys count as ascending if this many of the latest log entries wrote only behind the split key. */
+const ASCENDING_WRITES = 16;
+/** The share of `partBytes` that a shard keeps then. It leaves room for its rows to grow. */
+const ASCENDING_FILL = 3 / 4;
 
 export class ShardAdvisor {
   /** Undefined unless this replica leads a shard that is not being migrated. */
@@ -78,16 +82,25 @@ async function splitKeyBySize(
   record: TableRecord,
   keyRange: ShardRange,
 ): Promise<ByteString | undefined> {
-  const median = await medianKey(store, keyRange);
-  if (median === undefined || splitKeyFor(record, median) > keyRange.start) return median;
-  return await firstKey(store, { start: keyAfterPrefix(record, median), end: keyRange.end });
+  // Ascending keys all go to the new shard. With half of the rows, it could be too large again before the
+  // split has ended.
+  const share = (ASCENDING_FILL * record.partBytes) / store.local.dataBytes;
+  const late = share > 1 / 2 ? await keyAtShare(store, keyRange, share) : undefined;
+  const [lowest = ''] = latestWrites(store, keyRange, ASCENDING_WRITES).toSorted();
+  const key = late !== undefined && lowest > late ? late : await keyAtShare(store, keyRange, 1 / 2);
+  if (key === undefined || splitKeyFor(record, key) > keyRange.start) return key;
+  return await firstKey(store, { start: keyAfterPrefix(record, key), end: keyRange.end });
 }
 
-/** The shard key of the median row. Undefined if there are fewer than two rows. */
-async function medianKey(store: SharedStore, keyRange: ShardRange): Promise<ByteString | undefined> {
+/** The shard key that has this share of the rows before it. Undefined if that is less than one row. */
+async function keyAtShare(
+  store: SharedStore,
+  keyRange: ShardRange,
+  share: number,
+): Promise<ByteString | undefined> {
   const rows = rowsOf(keyRange);
   const counted = await store.read(range(rows, { countOnly: true }));
-  let left = counted.kind === 'range' ? Math.floor(counted.count / 2) : 0;
+  let left = counted.kind === 'range' ? Math.floor(counted.count * share) : 0;
   for (let key = rows.key; left > 0; ) {
     const limit = Math.min(left, KEYS_PER_PAGE) + 1;
     const response = await store.read(range({ ...rows, key }, { limit, keysOnly: true }));
@@ -108,6 +121,10 @@ async function firstKey(store: SharedStore, keyRange: ShardRange): Promise<ByteS
 }
 
 /** The shard keys of the latest writes, with one element per write. */
-function latestWrites(store: SharedStore, keyRange: ShardRange): readonly ByteString[] {
-  return store.latestKeys(rowsOf(keyRange), SAMPLED_WRITES).map(shardKeyOfRow);
+function latestWrites(
+  store: SharedStore,
+  keyRange: ShardRange,
+  count = SAMPLED_WRITES,
+): readonly ByteString[] {
+  return store.latestKeys(rowsOf(keyRange), count).map(shardKeyOfRow);
 }

@@ -24,6 +24,8 @@ const SMALL_SHARE = 1 / 8;
 const HOT_WRITES = 60_000;
 /** A hot shard is split only if each half would get at least this share of the writes. */
 const MIN_SHARE = 1 / 4;
+/** How much a shard above `partBytes` may grow in a second: this share of it, or else the minimum. */
+const EXCESS_GROWTH = { share: 1 / 16, minBytes: 4 * 1024 * 1024 };
 
 export class ShardLoad {
   /** The number of writes in the last full minute. */
@@ -76,5 +78,17 @@ export class ShardLoad {
     if (before === undefined) return undefined;
     const share = shardKeys.filter((shardKey) => shardKey < before).length / shardKeys.length;
     return share >= MIN_SHARE && share <= 1 - MIN_SHARE ? before : undefined;
+  }
+}
+
+/** A split takes about two seconds to begin, in which a fast import would multiply the size of its shard. */
+export class GrowthLimit {
+  #secondStart = { atMs: Number.NEGATIVE_INFINITY, bytes: 0 };
+
+  /** Whether writes should wait for the next second. Call before each of them. */
+  isExceeded(atMs: number, bytes: number, partBytes: number): boolean {
+    if (atMs - this.#secondStart.atMs >= 1000) this.#secondStart = { atMs, bytes };
+    const excessBytes = bytes - Math.max(partBytes, this.#secondStart.bytes);
+    return excessBytes > Math.max(EXCESS_GROWTH.minBytes, EXCESS_GROWTH.share * partBytes);
   }
 }

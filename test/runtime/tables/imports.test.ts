@@ -66,3 +66,23 @@ it.each([
   expect(longestReadMs).toBeLessThan(1000);
   expect(importedBytes).toBeLessThan(24 * MIB);
 });
+
+it('a shard with ascending keys keeps three quarters of partBytes', async () => {
+  const { hosts, table, importWhile } = await openImport('h1', 8192, MIB);
+
+  await hosts.settle(importWhile((bytes) => bytes < MIB));
+  await hosts.pass(5000);
+
+  // With its overhead, a row takes about 8,440 bytes.
+  expect(table.parts).toEqual(['', keyOf(93)]);
+});
+
+it('a shard above partBytes grows by about 4 MiB in a second', async () => {
+  const { hosts, table } = await openImport('h1', 8192, MIB);
+  const { clock } = hosts.host('h1');
+  const startMs = clock.nowMs();
+
+  for (let row = 0; row < 7; row += 1) await hosts.settle(table.set(keyOf(row), 'x'.repeat(MIB)));
+
+  expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(1000);
+});

@@ -1,19 +1,22 @@
 /** Rows that are written at the same time share a log entry, and each keeps its own outcome. */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { RequestTimeoutError } from '../../../runtime/base/errors.ts';
 import type { SharedStore } from '../../../runtime/member/shared-store.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { ShardLoad } from '../../../runtime/tables/shard-load.ts';
+import { openTable } from '../../../runtime/tables/table.ts';
 import { VirtualHosts } from '../groups/virtual-hosts.ts';
 
 const NAMES = ['h1', 'h2', 'h3'];
+const OPTIONS = { splitBy: 'range', keepTogether: '/' } as const;
 const keysUpTo = (count: number) => Array.from({ length: count }, (_, at) => `${1000 + at}`);
 
 async function openedTable() {
   const hosts = new VirtualHosts(NAMES);
   onTestFinished(async () => void (await Promise.all(NAMES.map((id) => hosts.host(id).close()))));
-  const table = await hosts.table<number | string>('rows', { splitBy: 'range' });
+  const table = await hosts.table<number | string>('rows', OPTIONS);
   await hosts.settle(table.set('first', 0));
   const shard = await hosts.settle(table.access.route('' as ByteString, async (each) => each));
   const all = <Result>(calls: readonly Promise<Result>[]) => hosts.settle(Promise.all(calls));
@@ -138,6 +141,55 @@ it('an aborted write between two others of its key does not let the last one ove
 
   expect(await all<unknown>([earlier, aborted, later])).toEqual([undefined, 'AbortError', undefined]);
   expect(await valuesOf(['z'])).toEqual([3]);
+});
+
+it('a delayed write is overtaken neither through another handle, nor by a changeAll', async () => {
+  const { hosts, table, shard, all, valuesOf } = await openedTable();
+  const other = await hosts.settle(openTable(hosts.host('h1'), 'rows', OPTIONS));
+  const release = holdNextChange(shard.store);
+  const earlier = ['a', 'b/2'].map((key) => table.set(key, 1));
+  await hosts.pass(100);
+
+  const later = [other.set('a', 2), table.changeAll(['b/1', 'b/2'].map((key) => ({ key, value: 2 })))];
+  await hosts.pass(100);
+  release();
+
+  await all<unknown>([...earlier, ...later]);
+  expect(await valuesOf(['a', 'b/2'])).toEqual([2, 2]);
+});
+
+it('the writes that wait for one key are merged, and each deletion has its own result', async () => {
+  const { table, shard, all, valuesOf } = await openedTable();
+  const before = shard.store.revision;
+  const values = [1, null, null, 2, 3, null, null, 4];
+
+  const results = await all<unknown>(
+    values.map((value) => (value ? table.set('a', value) : table.delete('a'))),
+  );
+
+  expect(results.filter((result) => result !== undefined)).toEqual([true, false, true, false]);
+  expect(shard.store.revision - before).toBe(3);
+  expect(await valuesOf(['a'])).toEqual([4]);
+});
+
+it('a full host applies a deletion that was merged with puts', async () => {
+  const { hosts, table, all } = await openedTable();
+  vi.spyOn((await HostTables.of(hosts.host('h1'))).space, 'isFull').mockReturnValue(true);
+  const set = () => table.set('first', 1).catch(({ name }) => name);
+
+  const results = await all([set(), set(), table.delete('first'), set()]);
+
+  expect(results).toEqual(['NoSpaceError', 'NoSpaceError', true, 'NoSpaceError']);
+});
+
+it('the writes behind one that times out are refused, without a timeout of their own', async () => {
+  const { table, shard, all } = await openedTable();
+  vi.spyOn(shard.store, 'change').mockRejectedValueOnce(new RequestTimeoutError('No response.', 'unknown'));
+
+  const writes = [table.set('a', 1), table.compareAndSet('a', 1, 2), table.set('a', 3)];
+
+  const outcomes = await all(writes.map((write) => write.catch(({ outcome }) => outcome)));
+  expect(outcomes).toEqual(['unknown', 'refused', 'refused']);
 });
 
 it('later entries are sent while an earlier one is in flight, also if keys repeat', async () => {

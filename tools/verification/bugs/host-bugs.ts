@@ -126,6 +126,15 @@ const tableBugs: readonly KnownBug[] = [
     from: 'const comparisons = changes.flatMap(',
     to: "if (!('expected' in first)) await this.#change(shardKey, success.shift()!);\nconst comparisons = changes.flatMap(",
   },
+  {
+    id: 'row-writes-overlap',
+    name: 'a write to a table is sent while an earlier one of its key is in flight',
+    why: 'The earlier one is sent again to a new leader or shard, and overwrites the later one.',
+    simulation: { mode: 'tables', check: 'order', firstSeed: 8 },
+    path: 'runtime/tables/write-order.ts',
+    from: 'this.#latest.get(key) ?? []',
+    to: '[] as Turn[]',
+  },
 ];
 
 const planner = 'runtime/tables/planner';

@@ -54,6 +54,7 @@ function table(ticks: number, changes: Partial<TablePlan> = {}): Partial<HostsPl
     width: 2,
     valueBytes: 0,
     burstWrites: 0,
+    overlappingWrites: 0,
     mostThinkTicks: 20,
     mostOperatorTicks: 100,
   };
@@ -175,6 +176,11 @@ export const stories: readonly Story[] = [
     promise: 'readers see all changes of changeAll, or none',
     bug: 'changes-one-by-one',
     planOf: (seed) => story(seed, table(1500, { mostOperatorTicks: 1e6 })),
+  },
+  {
+    promise: 'the writes of a host to one key keep their order',
+    bug: 'row-writes-overlap',
+    planOf: (seed) => story(seed, table(3000, { clients: 1, overlappingWrites: 3 })),
   },
   {
     promise: 'the replicas of a lost host are replaced',

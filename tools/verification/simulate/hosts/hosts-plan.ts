@@ -80,6 +80,8 @@ export interface TablePlan {
   readonly valueBytes: number;
   /** The number of concurrent writes in a burst, each of `valueBytes` bytes. */
   readonly burstWrites: number;
+  /** How many writes a client makes to one key before it waits for them. */
+  readonly overlappingWrites: number;
   /** The maximum ticks between two calls of a client, and between two splits, merges or moves. */
   readonly mostThinkTicks: number;
   readonly mostOperatorTicks: number;
@@ -375,6 +377,7 @@ function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
     width: random.pick([2, 2, 3, 60, 127]),
     valueBytes: random.pick([10, 1000, 10_000, 100_000]),
     burstWrites: random.pick([10, 60, 60, 60]),
+    overlappingWrites: 3,
     mostThinkTicks: clients * random.pick([10, 40, 150]),
     mostOperatorTicks: random.pick([300, 1000, 3000]),
   };

@@ -18,7 +18,7 @@ import {
   type Register,
   registerOf,
 } from '../../workload/registers.ts';
-import type { KeyRange, Outcome, Store } from '../../workload/store.ts';
+import type { KeyRange, Label, Outcome, Store } from '../../workload/store.ts';
 import {
   changeTable,
   readTable,
@@ -40,6 +40,7 @@ const MAX_CALL_BYTES = defaultRequestLimits.maxRequestBytes;
 const MAX_CHANGES = tableLimits.keysPerChange.accepted;
 /** An upper bound for the encoding overhead, counted once per call and once per change. */
 const ENVELOPE_BYTES = 256;
+const OVERLAP_THINK_TICKS = 200;
 const INVALID_KEYS = ['', '\ud800', 'é'.repeat(MAX_NAME_BYTES / 2 + 1)];
 
 interface Caller {
@@ -56,6 +57,8 @@ export class TableClients {
   readonly #registers: readonly Register[];
   /** The keys that bursts write. */
   readonly #burst: readonly Register[];
+  /** The keys of overlapping writes. They sort late, so most splits move them. */
+  readonly #overlapped = numbered('zone', 8).map((key) => registerOf(key));
   readonly #mix: CallMix = {
     kinds: ['get', 'get', 'set', 'set', 'set', 'compare', 'compare', 'entries'],
     drawBytes: (random) => this.#drawLength(random),
@@ -78,13 +81,15 @@ export class TableClients {
     });
     this.#burst = numbered(`burst${delimiter}`, plan.burstWrites).map((key) => registerOf(key));
     this.#history = new RegisterHistory((seen, check, host) => workload.world.fail(check, host, seen));
-    this.#history.add([...this.#registers, ...this.#burst]);
+    this.#history.add([...this.#registers, ...this.#burst, ...this.#overlapped]);
     this.#bytesLeft = LARGE_VALUES * plan.valueBytes;
     for (let client = 0; client < plan.clients; client += 1)
       this.#repeat(client, plan.mostThinkTicks, (caller) => this.#use(caller));
     this.#repeat(plan.clients, plan.mostOperatorTicks, (caller) => this.#reshard(caller));
     if (plan.clients > 0 && plan.burstWrites > 0)
       this.#repeat(plan.clients + 1, workload.world.plan.ticks / 2, (caller) => this.#writeBurst(caller));
+    if (plan.clients > 0 && plan.overlappingWrites > 0)
+      this.#repeat(plan.clients + 2, OVERLAP_THINK_TICKS, (caller) => this.#writeOverlapping(caller));
   }
 
   get history(): readonly unknown[] {
@@ -186,6 +191,31 @@ export class TableClients {
       this.#burst.map((register) => this.#change(caller, register, { bytes: lengthOf(register) })),
     );
     await Promise.all(this.#burst.map((register) => this.#change(caller, register, { bytes: null })));
+  }
+
+  /**
+   * Writes to one key without waiting in between. Linearizability allows overlapping calls any order, so this
+   * checks itself that no acknowledged write outlasts a later one.
+   */
+  async #writeOverlapping({ program, table, random }: Caller): Promise<void> {
+    const register = random.pick(this.#overlapped);
+    const store = this.#storeOf(program, table);
+    const labels: Label[] = [];
+    const change: Store['change'] = (made) => {
+      labels.push(made.label);
+      return store.change(made);
+    };
+    const writes = [];
+    while (writes.length < this.#plan.overlappingWrites) {
+      writes.push(this.#history.change({ ...store, change }, register, random, { bytes: 0 }));
+      await program.sleep(random.between(1, 20));
+    }
+    const outcomes = await Promise.all(writes);
+    const acknowledged = labels.filter((_, at) => outcomes[at]?.kind === 'ok');
+    const found = await store.read(register.name);
+    if (found.kind !== 'ok' || !acknowledged.slice(0, -1).includes(found.answer)) return;
+    const seen = `${register.name} is ${found.answer} after the writes ${acknowledged.join(', ')}.`;
+    program.world.fail('order', program.id, seen);
   }
 
   #change({ program, table, random }: Caller, register: Register, change: PlannedChange): Promise<unknown> {

@@ -16,6 +16,12 @@ const PATIENCE_MS = 2000;
 const MAX_HOLD_MS = 3000;
 const POLL_INTERVAL_MS = 5;
 
+interface Pressure {
+  /** The host that is migrating the shard, if any. */
+  readonly runner: string | undefined;
+  readonly awaitsSplit: boolean;
+}
+
 export class RunningAttempts {
   /** By the id of each shard whose migration this host is running: whether its writers should wait. */
   readonly running = new Map<number, () => boolean>();
@@ -37,21 +43,21 @@ export class RunningAttempts {
     return other !== this.#host.id && isRunning === 1;
   }
 
-  /** What a write to the shard must wait for. `runner` is the host that migrates it. Never rejects. */
-  hold(shard: number, runner: string | undefined, growsTooFast: () => boolean): Promise<void> | undefined {
-    if (this.#holds.has(shard) || (runner === undefined && !growsTooFast())) return this.#holds.get(shard);
-    const hold = this.#wait(shard, runner ?? this.#host.id, growsTooFast).then(() => {
-      this.#holds.delete(shard);
-    });
+  /** What a write to the shard must wait for. */
+  hold(shard: number, pressure: () => Pressure): Promise<void> | undefined {
+    const { runner, awaitsSplit } = pressure();
+    if (this.#holds.has(shard) || (runner === undefined && !awaitsSplit)) return this.#holds.get(shard);
+    const hold = this.#wait(shard, pressure).finally(() => this.#holds.delete(shard));
     this.#holds.set(shard, hold);
     return hold;
   }
 
-  async #wait(shard: number, runner: string, growsTooFast: () => boolean): Promise<void> {
+  async #wait(shard: number, pressure: () => Pressure): Promise<void> {
     const clock = this.#host.backgroundClock;
     for (const endMs = clock.nowMs() + MAX_HOLD_MS; clock.nowMs() < endMs; ) {
+      const { runner = this.#host.id, awaitsSplit } = pressure();
       const [, isBehind] = await this.#ask(runner, shard, Math.min(PATIENCE_MS, endMs - clock.nowMs()));
-      if (isBehind !== 1 && !growsTooFast()) return;
+      if (isBehind !== 1 && !awaitsSplit) return;
       await new Promise<void>((resolve) => clock.startTimer(POLL_INTERVAL_MS, resolve));
     }
   }

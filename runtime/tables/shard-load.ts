@@ -24,8 +24,10 @@ const SMALL_SHARE = 1 / 8;
 const HOT_WRITES = 60_000;
 /** A hot shard is split only if each half would get at least this share of the writes. */
 const MIN_SHARE = 1 / 4;
-/** How much a shard above `partBytes` may grow in a second: this share of it, or else the minimum. */
-const EXCESS_GROWTH = { share: 1 / 16, minBytes: 4 * 1024 * 1024 };
+/** How much a shard may grow while it waits for its split: this share of `partBytes`, or the minimum. */
+const EXCESS_GROWTH = { share: 1 / 4, minBytes: 4 * 1024 * 1024 };
+/** After this time, writers stop waiting for a split. There may be no split key, or no planner. */
+const SPLIT_PATIENCE_MS = 15_000;
 
 export class ShardLoad {
   /** The number of writes in the last full minute. */
@@ -81,14 +83,15 @@ export class ShardLoad {
   }
 }
 
-/** A split takes about two seconds to begin, in which a fast import would multiply the size of its shard. */
+/** A split takes seconds to begin, in which a fast import would multiply the size of its shard. */
 export class GrowthLimit {
-  #secondStart = { atMs: Number.NEGATIVE_INFINITY, bytes: 0 };
+  /** When a write first found the shard above `partBytes`, and without a migration. */
+  #due: { readonly atMs: number; readonly bytes: number } | undefined;
 
-  /** Whether writes should wait for the next second. Call before each of them. */
-  isExceeded(atMs: number, bytes: number, partBytes: number): boolean {
-    if (atMs - this.#secondStart.atMs >= 1000) this.#secondStart = { atMs, bytes };
-    const excessBytes = bytes - Math.max(partBytes, this.#secondStart.bytes);
-    return excessBytes > Math.max(EXCESS_GROWTH.minBytes, EXCESS_GROWTH.share * partBytes);
+  /** Whether writes should wait for the split. Call before each of them. */
+  isExceeded(atMs: number, bytes: number, partBytes: number, isMigrating: boolean): boolean {
+    this.#due = bytes > partBytes && !isMigrating ? (this.#due ?? { atMs, bytes }) : undefined;
+    if (this.#due === undefined || atMs - this.#due.atMs > SPLIT_PATIENCE_MS) return false;
+    return bytes - this.#due.bytes > Math.max(EXCESS_GROWTH.minBytes, EXCESS_GROWTH.share * partBytes);
   }
 }

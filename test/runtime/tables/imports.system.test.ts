@@ -14,9 +14,12 @@ const keyOf = (row: number) => `${100_000 + row}`;
 /** The shard has its leader on h1, a follower on h2, and no replica on h3. */
 async function openImport(writer: string, rowBytes: number, partBytes = 64 * MIB) {
   const hosts = new VirtualHosts(NAMES);
-  onTestFinished(async () => void (await Promise.all(NAMES.map((id) => hosts.host(id).close()))));
-  await hosts.table('rows', { splitBy: 'range', copies: 2, partBytes });
-  const table = await hosts.settle(openTable<string>(hosts.host(writer), 'rows', { splitBy: 'range' }));
+  const close = () => Promise.all(NAMES.map((id) => hosts.host(id).close()));
+  onTestFinished(async () => void (await hosts.settle(close())));
+  await hosts.table('rows', { splitBy: 'range', keepTogether: '/', copies: 2, partBytes });
+  const table = await hosts.settle(
+    openTable<string>(hosts.host(writer), 'rows', { splitBy: 'range', keepTogether: '/' }),
+  );
   const value = 'x'.repeat(rowBytes);
   let rows = 0;
   const importWhile = async (goesOn: (bytes: number) => boolean) => {
@@ -44,7 +47,7 @@ function slowDownCopies(hosts: VirtualHosts, bytesPerMs: number): void {
 }
 
 it.each([
-  ['the leader', 1024, 'h1'],
+  ['the leader', 2048, 'h1'],
   ['a follower', 131_072, 'h2'],
   ['a host without a replica', 8192, 'h3'],
 ])('a split slows down an import through %s with rows of %i bytes', async (_, rowBytes, writer) => {
@@ -77,12 +80,18 @@ it('a shard with ascending keys keeps three quarters of partBytes', async () => 
   expect(table.parts).toEqual(['', keyOf(93)]);
 });
 
-it('a shard above partBytes grows by about 4 MiB in a second', async () => {
-  const { hosts, table } = await openImport('h1', 8192, MIB);
+it('writers wait for the split of a growing shard, but not for ever', async () => {
+  const { hosts, table } = await openImport('h1', MIB, MIB);
   const { clock } = hosts.host('h1');
-  const startMs = clock.nowMs();
+  const seconds: number[] = [];
+  // The shard then has no split key left.
+  await hosts.settle(table.split('inseparable/'));
 
-  for (let row = 0; row < 7; row += 1) await hosts.settle(table.set(keyOf(row), 'x'.repeat(MIB)));
+  for (let row = 0; row < 12; row += 1) {
+    const startMs = clock.nowMs();
+    await hosts.settle(table.set(`inseparable/${row}`, 'x'.repeat(MIB)));
+    seconds.push(Math.round((clock.nowMs() - startMs) / 1000));
+  }
 
-  expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(1000);
+  expect([seconds[0], Math.max(...seconds), seconds.at(-1)]).toEqual([0, 3, 0]);
 });

@@ -92,6 +92,17 @@ export class Abort {
   }
 }
 
+/** Sends one command for several calls, which outlasts the abort of some. */
+export function sendFor<Result>(
+  calls: readonly { readonly abort: Abort | undefined }[],
+  send: (abort?: Abort) => Promise<Result>,
+): Promise<Result> {
+  // A single call keeps its own source, by which a window batches it with others.
+  if (calls.length === 1 || calls.every(({ abort }) => abort === undefined)) return send(calls[0]?.abort);
+  const { abort, end } = Abort.sharedBy(calls.map((call) => call.abort));
+  return send(abort).finally(() => end(calls.length));
+}
+
 /** Throws InvalidOptionsError. Ignores the index that `keys.map(method)` passes in the place of options. */
 export function signalIn(call: string, options: CallOptions | undefined): AbortSignal | undefined {
   if (typeof options !== 'object' || options === null) return undefined;

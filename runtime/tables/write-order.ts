@@ -4,7 +4,7 @@
  */
 
 import { defined } from '../base/assert.ts';
-import type { Abort } from '../member/abort.ts';
+import { type Abort, sendFor } from '../member/abort.ts';
 import { CallWindows, isOutage, refusalAfter } from '../member/call-window.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { PendingWrites } from '../raft/requests/pending-writes.ts';
@@ -88,11 +88,8 @@ async function sendAll(all: readonly Write[], refusal?: Error): Promise<Error | 
 /** Sends only the last write. The others count as applied just before it. */
 async function sendMerged(writes: readonly Write[]): Promise<Error | undefined> {
   const last = defined(writes.at(-1));
-  const isMerged = writes.length > 1;
-  // One caller's signal must not withdraw the command of all. Its abort then has an unknown outcome.
-  if (isMerged) for (const { abort } of writes) if (abort !== undefined) abort.commandCount += 1;
   try {
-    const result = await last.send(isMerged ? undefined : last.abort);
+    const result = await sendFor(writes, last.send);
     for (const [at, { resolve }] of writes.entries()) resolve(at === 0 ? result : isPut(writes[at - 1]));
     return undefined;
   } catch (cause) {

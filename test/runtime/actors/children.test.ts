@@ -71,9 +71,9 @@ describe('a deploy that could pair children in several ways', () => {
   ];
   const other = { src: 'other' };
 
-  async function deploy(invokes: object[]) {
+  async function deploy(invokes: object[], before: object[] = [legal, finance, other]) {
     const cluster = await startCluster();
-    await openActors(cluster, orderWith(legal, finance, other)).start('a');
+    await openActors(cluster, orderWith(...before)).start('a');
     return await openActors(cluster, orderWith(...invokes), { version: 2 }).getSnapshot('a');
   }
 
@@ -86,6 +86,21 @@ describe('a deploy that could pair children in several ways', () => {
       name: 'ChartChangedError',
       message: expect.stringMatching(/of "child" could continue the child "[01].order" or "[01].order"/),
     });
+  });
+
+  it.each([
+    ['shifts both down', [legal, finance], [other, legal, finance]],
+    [
+      'has the ids of other actors',
+      [
+        { ...legal, id: '1.order' },
+        { ...finance, id: '2.order' },
+      ],
+      [legal, finance],
+    ],
+    ['repeats a generated id', [{ ...finance, id: '1.order' }, other], [legal, finance, other]],
+  ])('is refused if it %s', async (_, invokes, before) => {
+    await expect(deploy(invokes, before)).rejects.toMatchObject({ name: 'ChartChangedError' });
   });
 
   it('is accepted once the invoke has the id of its stored child', async () => {

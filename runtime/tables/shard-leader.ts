@@ -7,6 +7,7 @@ import type { HostContext } from './host-context.ts';
 import { migrate } from './migration.ts';
 import { deleteStrayRows, latestAttemptOf } from './migration-commands.ts';
 import type { ShardAdvisor } from './shard-advice.ts';
+import { GrowthLimit } from './shard-load.ts';
 import { initializeShard } from './shard-state.ts';
 import { endMigration, isBusy, keyRangeOf, type Migration, type TableRecord } from './table-record.ts';
 
@@ -79,7 +80,11 @@ async function runMigration(shard: LocalShard, migration: Migration): Promise<vo
     while (isRunning && !migrationOf(shard)?.isCancelRequested) await tables.changed(POLL_INTERVAL_MS);
   };
   const isObsolete = () => migrationOf(shard)?.number !== migration.number;
-  tables.attempts.running.set(id, () => false);
+  // Until the copy begins, which takes an election in the target.
+  const growth = new GrowthLimit();
+  tables.attempts.running.set(id, () =>
+    growth.isExceeded(tables.nowMs(), node.sharedStore.local.dataBytes, recordOf(shard).partBytes, false),
+  );
   try {
     await migrate({
       migration,

@@ -24,7 +24,7 @@ const SMALL_SHARE = 1 / 8;
 const HOT_WRITES = 60_000;
 /** A hot shard is split only if each half would get at least this share of the writes. */
 const MIN_SHARE = 1 / 4;
-/** How much a shard may grow while it waits for its split: this share of `partBytes`, or the minimum. */
+/** A shard that waits for its split may exceed `partBytes` by this share, and always grow by the minimum. */
 const EXCESS_GROWTH = { share: 1 / 4, minBytes: 4 * 1024 * 1024 };
 /** After this time, writers stop waiting for a split. There may be no split key, or no planner. */
 const SPLIT_PATIENCE_MS = 15_000;
@@ -92,6 +92,6 @@ export class GrowthLimit {
   isExceeded(atMs: number, bytes: number, partBytes: number, isMigrating: boolean): boolean {
     this.#due = bytes > partBytes && !isMigrating ? (this.#due ?? { atMs, bytes }) : undefined;
     if (this.#due === undefined || atMs - this.#due.atMs > SPLIT_PATIENCE_MS) return false;
-    return bytes - this.#due.bytes > Math.max(EXCESS_GROWTH.minBytes, EXCESS_GROWTH.share * partBytes);
+    return bytes > Math.max(this.#due.bytes + EXCESS_GROWTH.minBytes, (1 + EXCESS_GROWTH.share) * partBytes);
   }
 }

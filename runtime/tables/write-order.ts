@@ -5,7 +5,8 @@
 
 import { defined } from '../base/assert.ts';
 import { type Abort, sendFor } from '../member/abort.ts';
-import { CallWindows, isOutage, refusalAfter } from '../member/call-window.ts';
+import { CallWindows, endOfBurstMs, isOutage, refusalAfter } from '../member/call-window.ts';
+import { isSame } from '../member/maps/map-values.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { PendingWrites } from '../raft/requests/pending-writes.ts';
 import type { Operation } from '../store/requests.ts';
@@ -24,13 +25,21 @@ interface Write {
   readonly reject: (error: unknown) => void;
 }
 
-/** A transaction, or consecutive puts and deletions of one key. */
+/** The error for the writes that have waited through an outage. Each would otherwise use up a timeout. */
+interface Outage {
+  readonly refusal: Error;
+  /** A retry of a refused write must be sent, or else it would be refused for ever, without a pause. */
+  readonly concerns: (write: WaitingWrite) => boolean;
+}
+
+type WaitingWrite = Write & { readonly number: number; readonly calledMs: number };
+
+/** Consecutive writes that may share a command. */
 interface Turn {
-  readonly writes: Write[];
+  readonly writes: WaitingWrite[];
   /** True while later writes may join. */
   isOpen: boolean;
-  /** Resolves with the error for the turns behind it, if it has met an outage. */
-  ended?: Promise<Error | undefined>;
+  ended?: Promise<Outage | undefined>;
 }
 
 export class WriteOrder {
@@ -40,6 +49,7 @@ export class WriteOrder {
   readonly #waiting: CallWindows;
   /** Replaced when a close runs out of time. It refuses the turns that were waiting then. */
   #closing: Error | undefined;
+  #writeCount = 0;
 
   constructor(clock: Clock, writes: PendingWrites) {
     this.#waiting = new CallWindows(clock);
@@ -47,13 +57,16 @@ export class WriteOrder {
   }
 
   /** Settles the write after all earlier ones of these keys. */
-  add(keys: readonly string[], write: Write): void {
+  add(keys: readonly string[], call: Write): void {
+    this.#writeCount += 1;
+    const write = { ...call, number: this.#writeCount, calledMs: this.#waiting.clock.nowMs() };
     const earlier = keys.flatMap((key) => this.#latest.get(key) ?? []);
     const bytes = bytesIn(write.operation);
     const full = earlier.length === 0 ? null : this.#waiting.admit(bytes);
-    const mayMerge = write.operation.kind !== 'txn' && bytes <= MAX_MERGED_BYTES;
+    const mayMerge = bytes <= MAX_MERGED_BYTES && keys.every((key) => key === keys[0]);
     if (full !== null) write.reject(full);
-    else if (mayMerge && earlier[0]?.isOpen) earlier[0].writes.push(write);
+    else if (mayMerge && earlier[0]?.isOpen && areAlike(defined(earlier[0].writes[0]), write))
+      earlier[0].writes.push(write);
     else {
       const turn: Turn = { writes: [write], isOpen: mayMerge };
       for (const key of keys) this.#latest.set(key, turn);
@@ -61,24 +74,67 @@ export class WriteOrder {
     }
   }
 
-  async #take(turn: Turn, keys: readonly string[], earlier: Turn[]): Promise<Error | undefined> {
+  async #take(turn: Turn, keys: readonly string[], earlier: Turn[]): Promise<Outage | undefined> {
     const closing = this.#closing;
-    let refusal: Error | undefined;
-    for (const { ended } of earlier) refusal = (await ended) ?? refusal;
+    let outage: Outage | undefined;
+    for (const { ended } of earlier) outage = (await ended) ?? outage;
     turn.isOpen = false;
     if (earlier.length > 0)
       for (const { operation } of turn.writes) this.#waiting.release(bytesIn(operation));
-    refusal = await sendAll(turn.writes, this.#closing === closing ? refusal : this.#closing);
+    const writes = turn.writes.filter((write) => {
+      const refusal = this.#closing === closing ? outage?.concerns(write) && outage.refusal : this.#closing;
+      if (refusal) write.reject(refusal);
+      return !refusal;
+    });
+    if (writes.length > 0) outage = await this.#send(writes);
     for (const key of keys) if (this.#latest.get(key) === turn) this.#latest.delete(key);
-    return refusal;
+    return outage;
+  }
+
+  async #send(writes: readonly Write[]): Promise<Outage | undefined> {
+    const { clock } = this.#waiting;
+    const sentMs = clock.nowMs();
+    const refusal = await sendAll(writes);
+    if (refusal === undefined) return undefined;
+    const [lastNumber, lastMs] = [this.#writeCount, endOfBurstMs(sentMs, clock.nowMs())];
+    return { refusal, concerns: ({ number, calledMs }) => number <= lastNumber && calledMs <= lastMs };
   }
 }
 
-/** Takes and returns the refusal after an outage. Each waiting write would otherwise use up a timeout. */
+/** Whether both are puts or deletions, or both are compare-and-sets that expect the same value. */
+function areAlike(one: Write, other: Write): boolean {
+  if (one.operation.kind !== 'txn' && other.operation.kind !== 'txn') return true;
+  const [first, second] = [one, other].map(({ operation }) =>
+    operation.kind === 'txn' && operation.comparisons.length === 1
+      ? operation.comparisons[0]?.value
+      : undefined,
+  );
+  return typeof first === 'object' && typeof second === 'object'
+    ? isSame(first, second)
+    : first === 0 && second === 0;
+}
+
+/** Once one of them has failed, the others would fail too. */
+async function sendRivals(writes: Write[]): Promise<Error | undefined> {
+  let hasLost = false;
+  for (const [at, write] of writes.entries()) {
+    const resolve = (hasWon: boolean) => {
+      hasLost = !hasWon;
+      write.resolve(hasWon);
+    };
+    if (hasLost) write.resolve(false);
+    const refusal = hasLost ? undefined : await sendAll([{ ...write, resolve }]);
+    if (refusal !== undefined) return await sendAll(writes.slice(at + 1), refusal);
+  }
+  return undefined;
+}
+
+/** Takes and returns the refusal after an outage. */
 async function sendAll(all: readonly Write[], refusal?: Error): Promise<Error | undefined> {
   if (refusal !== undefined) for (const { reject } of all) reject(refusal);
   const writes = all.filter(({ abort }) => !abort?.aborted);
   if (writes.length === 0 || refusal !== undefined) return refusal;
+  if (writes[1]?.operation.kind === 'txn') return await sendRivals(writes);
   // A put does not tell whether the key has existed, which a deletion at the start must know.
   const putAt = writes.findIndex(isPut);
   if (putAt > 0) return await sendAll(writes.slice(putAt), await sendMerged(writes.slice(0, putAt)));

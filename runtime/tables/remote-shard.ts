@@ -39,6 +39,30 @@ export function remoteStore(id: number, members: readonly string[], host: Callin
   return new SharedStore({ clock: host.clock, machine, propose: send('command'), read: send('query') });
 }
 
+/**
+ * Reads from the local replica, and from the others too if that takes long. Imports and migrations wait only
+ * for a majority, so a replica can lag for as long as they last.
+ */
+export function hedgedRead(
+  local: SharedStore,
+  openOthers: () => SharedStore,
+  clock: Clock,
+): SharedStore['read'] {
+  let others: SharedStore | undefined;
+  return (query, abort) =>
+    new Promise((resolve, reject) => {
+      const timer = clock.startTimer(HEDGE_DELAY_MS, () => {
+        others ??= openOthers();
+        // If they fail too, the local error says why.
+        others.read(query, abort).then(resolve, () => undefined);
+      });
+      void local
+        .read(query, abort)
+        .then(resolve, reject)
+        .then(() => timer.cancel());
+    });
+}
+
 /** Serves the requests that other hosts forward. `storeOf` rejects if there is no local replica. */
 export function serveShardCalls({ calls }: Links, storeOf: (id: number) => Promise<Relay>): void {
   for (const kind of ['command', 'query'] as const)

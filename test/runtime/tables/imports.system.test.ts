@@ -3,6 +3,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SharedStore } from '../../../runtime/member/shared-store.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
+import { SHARD_GROUP_PREFIX } from '../../../runtime/tables/host-tables.ts';
 import { INCOMING } from '../../../runtime/tables/shard-state.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { VirtualHosts } from '../groups/virtual-hosts.ts';
@@ -68,6 +69,18 @@ it.each([
 
   expect(longestReadMs).toBeLessThan(1000);
   expect(importedBytes).toBeLessThan(24 * MIB);
+});
+
+it('a host whose replica does not catch up reads from another', async () => {
+  const { hosts, table } = await openImport('h2', 1);
+  await hosts.settle(table.set('row', 'value'));
+  for (const [name, { sharedStore }] of hosts.host('h2').openNodes)
+    if (name.startsWith(SHARD_GROUP_PREFIX)) sharedStore.read = () => new Promise(() => undefined);
+  const { clock } = hosts.host('h2');
+  const startMs = clock.nowMs();
+
+  expect(await hosts.settle(table.get('row'))).toBe('value');
+  expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(1000);
 });
 
 it('a shard with ascending keys keeps three quarters of partBytes', async () => {

@@ -63,8 +63,7 @@ describe.each(WAYS)('a write through %s', (way) => {
     const ends = await cluster.until(Promise.allSettled(calls.flat()));
 
     expect(ends).toMatchObject(Array(16).fill({ reason: { outcome: 'refused' } }));
-    // The first two calls have begun before the others waited.
-    expect(Math.floor((cluster.clock.nowMs() - startMs) / TIMEOUT_MS)).toBe(3);
+    expect(Math.floor((cluster.clock.nowMs() - startMs) / TIMEOUT_MS)).toBe(1);
   });
 
   it('is refused by a close that runs out of time while it waits for updates, which frees the lock', async () => {

@@ -69,7 +69,8 @@ export class RestoreCheck {
     for (const [group, { header }] of (await readBackup([file], {})).groups)
       if (header.index < (committed.get(group) ?? 0))
         world.fail('backup', member.id, `${group} ends at ${header.index}, but more was committed before.`);
-    if (this.backup !== null) return;
+    // The file of a node has everything, but may still be being read.
+    if (this.backup !== null || (!('openGroup' in member) && this.files.length > 0)) return;
     this.files.push(bytes);
     const backup = await readBackup(this.files.map(readerOfFile), {});
     if (this.#requiredGroups.every((group) => backup.groups.has(group))) this.backup = backup;

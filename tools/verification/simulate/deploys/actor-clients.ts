@@ -19,20 +19,25 @@ const errand = setup({ actors: { work: fromPromise(async () => undefined) } }).c
 
 export class ActorClients {
   readonly #opened = new WeakMap<HostProgram, Actors<typeof errand>>();
-  readonly #started: string[] = [];
+  /** By id, whether the start was acknowledged. */
+  readonly #started = new Map<string, boolean>();
 
   constructor(workload: Workload) {
     workload.repeat('actors', MAX_THINK_TICKS, async (program, random) => {
       const id = `${random.next()}`;
       const outcome = await program.call('start an actor', () => this.#actorsOn(program).start(id));
-      if (typeof outcome !== 'string') this.#started.push(id);
+      if (outcome !== 'refused') this.#started.set(id, outcome !== 'unknown');
     });
   }
 
-  /** Resolves when all actors whose start was acknowledged have finished. */
+  /** Resolves when all actors have finished. One whose start has an unknown outcome need not exist. */
   finish(program: HostProgram): Promise<unknown> {
-    const finish = (id: string) => this.#actorsOn(program).waitFor(id, ({ status }) => status === 'done');
-    return program.call('wait for the actors', () => Promise.all(this.#started.map(finish)));
+    const finish = async ([id, isAcknowledged]: [string, boolean]) => {
+      const actors = this.#actorsOn(program);
+      if (isAcknowledged || (await actors.getSnapshot(id)))
+        await actors.waitFor(id, ({ status }) => status === 'done');
+    };
+    return program.call('wait for the actors', () => Promise.all([...this.#started].map(finish)));
   }
 
   #actorsOn(program: HostProgram): Actors<typeof errand> {

@@ -50,7 +50,7 @@ export class Promises {
     );
     for (const { id, program } of vouched) {
       const sinceTick = this.#sinceTicks.get(`${id} is not ready`) ?? askedTick;
-      if (sinceTick < askedTick - GRACE_TICKS && program?.member.isReady() !== true)
+      if (sinceTick < askedTick - GRACE_TICKS && !serves(program))
         world.fail('status', id, `admin status reports no problem, although ${id} has long not been ready.`);
     }
     return problems;
@@ -74,7 +74,7 @@ export class Promises {
     const { world } = this.#dependencies;
     const { id, program, drive } = host;
     const isReady = program?.member.isReady() === true;
-    if (host.isPresent && !isReady && !this.#servesRestored(host)) note(`${id} is not ready`);
+    if (host.isPresent && !serves(program) && !this.#servesRestored(host)) note(`${id} is not ready`);
     // A process that stands still cannot notice anything.
     if (program === null || Math.max(host.heldUntilTick, drive.stalledUntilTick) > world.timeline.tick)
       return;
@@ -145,4 +145,11 @@ export class Promises {
       `It is full with ${liveBytes} of ${quotaBytes} bytes.`
     );
   }
+}
+
+/** A host that closes is not ready, but its groups serve until it stops. */
+function serves(program: HostProgram | null): boolean {
+  const { member, isClosing } = program ?? {};
+  if (!(isClosing && member instanceof RaftHost)) return member?.isReady() === true;
+  return !member.isStopped && Object.keys(member.healthProblems).length === 0;
 }

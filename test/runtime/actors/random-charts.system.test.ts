@@ -1,6 +1,6 @@
 /** To replay a failure, run the file that failed with `-t 'seed 17$'`. CHART_SEEDS sets the number of seeds. */
 
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
 import { byTier } from '../../setup/tier.ts';
 import { compareWithXState } from './compare-with-xstate.ts';
 
@@ -10,3 +10,7 @@ const seeds = Array.from(
 );
 
 it.each(seeds)("a durable actor has the states and effects of XState's own: seed %i", compareWithXState);
+
+it('seed 335 still differs from XState in the digest of its transitions, for an unknown cause', async () => {
+  await expect(compareWithXState(335)).rejects.toThrow(/^step 2: expected/);
+});

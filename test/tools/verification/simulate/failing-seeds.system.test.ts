@@ -12,6 +12,19 @@ const ADVICE =
 it.each([
   ['--slow --seed 5015', 'a lock expires while its member receives a snapshot', 'lock', /lost its lock/],
   [
+    '--tables --seed 9012',
+    'a damaged replica is reported, for an unknown cause',
+    'problem',
+    /damaged replica/,
+  ],
+  ['--tables --seed 9014', 'nothing excuses a refused move', 'answer', /would have no quorum/],
+  [
+    '--tables --restore --seed 9001',
+    'nothing excuses the report of a restored group',
+    'problem',
+    /lost a member/,
+  ],
+  [
     '--slow --seed 9090',
     'votes wait behind a snapshot, so a second election follows',
     'transfer',

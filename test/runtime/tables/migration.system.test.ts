@@ -220,11 +220,12 @@ it.each([30, 300, 1800])(
     const [source, target] = await openParts();
     const rows = manyRows('row', Math.max(900, changed));
     await writeRows(source, rows);
-    const writes = { open: 0, count: 0 };
+    const writes = { open: 0, most: 0, count: 0 };
     let changing: Promise<unknown> = Promise.resolve();
     const busy = replacingChange(target, async (command) => {
       if (writes.count++ > 200) throw new Error('The old part never stops answering.');
       const isFirst = writes.open++ === 0;
+      writes.most = Math.max(writes.most, writes.open);
       const changeRows = async () =>
         (await stateOf(source)).places && writeRows(source, rows.slice(0, changed));
       if (isFirst) changing = changeRows();
@@ -234,6 +235,7 @@ it.each([30, 300, 1800])(
 
     expect(await migrate({ migration: migrationOf(1), ...leading, source, target: busy })).toBe(true);
 
+    expect(writes.most).toBe(Math.min(rows.length / 100, 16));
     expect(await rowsIn(target)).toHaveLength(rows.length);
   },
 );

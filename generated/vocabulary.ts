@@ -25,12 +25,14 @@ export {
   queryLagMs,
   timeBefore,
 } from '../spec/rules/clocks.ts';
+export { noFollowerReceivesSnapshot, snapshotIndex, snapshotIsPossible } from '../spec/rules/compaction.ts';
 export { committedConfiguration } from '../spec/rules/configurations.ts';
 export { awaitedIndex, claimedIndex } from '../spec/rules/durability.ts';
 export { mayEvaluateCommands, tookOverFromLastLeader } from '../spec/rules/evaluation.ts';
 export { travelsExpress } from '../spec/rules/express.ts';
 export type * from '../spec/rules/forced-cluster.ts';
 export { forcedCluster, formerMembers, savedConfigurations } from '../spec/rules/forced-cluster.ts';
+export { weightOf } from '../spec/rules/kept-bytes.ts';
 export { cannotBeReplaced, leadershipEndMs, ledTerm, roundIsConfirmed } from '../spec/rules/leadership.ts';
 export { entryAt, lastLogIndex, termAt } from '../spec/rules/log.ts';
 export {

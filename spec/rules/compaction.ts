@@ -5,6 +5,7 @@ import type { SnapshotFailed, SnapshotSaved } from '../events.ts';
 import type { ServerState } from '../state.ts';
 import type { LogIndex, SnapshotMetadata } from '../vocabulary.ts';
 import { configurationAt, forgetConfigurationsBefore } from './configurations.ts';
+import { lastUnkeptIndex } from './kept-bytes.ts';
 import { dropThrough, termAt } from './log.ts';
 
 /** The last index that a durable snapshot covers. @paper §7 */
@@ -74,6 +75,7 @@ export function recordSnapshot(state: ServerState, { snapshot }: SnapshotSaved, 
   const through = Math.min(
     snapshot.lastIncludedIndex - state.compactionLimits.keptEntries,
     state.lastApplied,
+    lastUnkeptIndex(state, snapshot),
   );
   if (through <= state.logStart.index) return;
   const index = through as LogIndex;

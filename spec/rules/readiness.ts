@@ -8,6 +8,7 @@ import type { Effects, ServerEffects } from '../effects.ts';
 import type { MachineLagChanged, TransferRequested } from '../events.ts';
 import type { AppendEntriesResponse, Readiness } from '../messages.ts';
 import type { ServerState, Transfer } from '../state.ts';
+import { snapshotIndex } from './compaction.ts';
 
 /** The runtime measures the lag, because rules have no clock. */
 export function recordMachineLag(state: ServerState, { isBehind }: MachineLagChanged): void {
@@ -34,9 +35,11 @@ export function isStillApplying({ machineIsBehind, lastApplied, applyingIndex }:
  * catch-up round that ends before the next response would count the follower as caught up. A single entry,
  * such as the first one of a new cluster, is no backlog. @thesis §4.2.1
  */
-export function readinessOf({ machineIsBehind, lastApplied, commitIndex, logStart }: ServerState): Readiness {
+export function readinessOf(state: ServerState): Readiness {
+  const { machineIsBehind, lastApplied, commitIndex, logStart, compactionLimits } = state;
   if (machineIsBehind) return 'behind';
-  return lastApplied === logStart.index && commitIndex > lastApplied + 1 ? 'starting' : 'ready';
+  const bootIndex = compactionLimits.keptBytes === undefined ? logStart.index : snapshotIndex(state);
+  return lastApplied === bootIndex && commitIndex > lastApplied + 1 ? 'starting' : 'ready';
 }
 
 /** Tells the follower's chart if the response reports a change. @thesis §4.2.1 */

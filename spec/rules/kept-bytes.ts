@@ -1,0 +1,42 @@
+/**
+ * With `keptBytes`, the log keeps entries by their size, also over a restart. That is for a server whose
+ * snapshots are frequent and cheap to take, but expensive to send. @thesis §5.2
+ */
+
+import { commandBytesOf } from '../log-record.ts';
+import type { ServerState } from '../state.ts';
+import type { LogEntry, SnapshotMetadata } from '../vocabulary.ts';
+import { entryAt } from './log.ts';
+
+const ENTRY_OVERHEAD_BYTES = 512;
+/** A follower that is down, or receives a snapshot, later needs all that was written meanwhile. */
+const LAGGING_FACTOR = 16;
+
+/** With the overhead, a limit in bytes also limits the number of entries. @thesis §5.2 */
+export function weightOf(entry: LogEntry): number {
+  return commandBytesOf(entry) + ENTRY_OVERHEAD_BYTES;
+}
+
+/** The last entry that `keptBytes` lets the log drop. A leader keeps more for a follower. @thesis §5.2 */
+export function lastUnkeptIndex(state: ServerState, { lastIncludedIndex }: SnapshotMetadata): number {
+  const { keptBytes = 0 } = state.compactionLimits;
+  const matchedByAll = Math.min(...[...state.followers.values()].map(({ matchIndex }) => matchIndex));
+  let index: number = lastIncludedIndex;
+  for (let bytes = 0; index > state.logStart.index; index -= 1) {
+    bytes += weightOf(entryAt(state, index) as LogEntry);
+    if (bytes > (index > matchedByAll ? LAGGING_FACTOR * keptBytes : keptBytes)) break;
+  }
+  return index;
+}
+
+/**
+ * The entry after which the log of a starting server can begin, although the snapshot covers it. No later
+ * entry of the snapshot has a configuration, because the one before that is unknown. Undefined if the log
+ * lacks the snapshot's last entry, and so may belong to another history. @paper §5.3, §7
+ */
+export function keptLogStart(log: readonly LogEntry[], snapshot: SnapshotMetadata): LogEntry | undefined {
+  const covered = log.filter(({ index }) => index <= snapshot.lastIncludedIndex);
+  const last = covered.at(-1);
+  if (last?.index !== snapshot.lastIncludedIndex || last.term !== snapshot.lastIncludedTerm) return undefined;
+  return covered.findLast(({ configuration }) => configuration !== null) ?? covered[0];
+}

@@ -3,7 +3,7 @@
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../generated/vocabulary.ts';
 import { SessionMachine } from '../raft/sessions/session-machine.ts';
-import type { SnapshotSource, StateMachine } from '../raft/state-machine.ts';
+import type { StateMachine } from '../raft/state-machine.ts';
 import type { Storage } from '../raft/storage/storage.ts';
 import { deletion } from '../store/build-requests.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
@@ -32,7 +32,6 @@ const TERM = 1 as Term;
  * storage must be open and have no log. After a crash it has the whole snapshot or none.
  */
 export async function writeRestoredGroup(storage: Storage, group: RestoredGroup): Promise<void> {
-  const source = await restoredSnapshot(group);
   const index = group.tokenFloor as LogIndex;
   const members = simpleConfiguration(Object.keys(group.members) as NodeId[]);
   const addresses = members.addresses.map(({ id }) => ({ id, address: group.members[id] ?? '' }));
@@ -44,18 +43,18 @@ export async function writeRestoredGroup(storage: Storage, group: RestoredGroup)
     lastIncludedTerm: TERM,
     configuration: { ...members, voters, learners, futureVoters: learners, addresses },
   });
-  for (let chunk = source.next(); chunk !== null; chunk = source.next()) await writer.append(chunk);
+  for await (const chunk of restoredSnapshot(group)) await writer.append(chunk);
   await writer.commit();
   await storage.write({ termAndVote: null, logStart: { index, term: TERM, keepsRest: false }, entries: [] });
 }
 
 /** The application's own snapshot is copied, so its code is not needed. The store's sessions are dropped. */
-async function restoredSnapshot({
+async function* restoredSnapshot({
   chunks,
   tokenFloor,
   history,
   checksum,
-}: RestoredGroup): Promise<SnapshotSource> {
+}: RestoredGroup): AsyncGenerator<Uint8Array> {
   const store = new RestoredStore({ checksum });
   const withSessions = () => new SessionMachine(store) as Required<StateMachine>;
   const own: Uint8Array[] = [];
@@ -70,11 +69,24 @@ async function restoredSnapshot({
       version = restored;
     },
   });
-  for await (const chunk of chunks) sink.write(chunk);
-  sink.finish();
-  store.leaveOldCluster(tokenFloor, history);
-  const machine = { next: () => own.shift() ?? null, close: ignore };
-  return NodeSnapshotSource.of(machine, withSessions().snapshot(), version);
+  /** The new store, and what has arrived of the application's snapshot. */
+  function* head() {
+    sink.finish();
+    store.leaveOldCluster(tokenFloor, history);
+    const machine = { next: () => own.shift() ?? null, close: ignore };
+    const source = NodeSnapshotSource.of(machine, withSessions().snapshot(), version);
+    for (let chunk = source.next(); chunk !== null; chunk = source.next()) yield chunk;
+  }
+  // The application's snapshot comes last, and may be larger than the memory.
+  let isPastStore = false;
+  for await (const chunk of chunks) {
+    if (isPastStore) yield chunk;
+    else sink.write(chunk);
+    if (own.length === 0) continue;
+    isPastStore = true;
+    yield* head();
+  }
+  if (!isPastStore) yield* head();
 }
 
 class RestoredStore extends KeyValueMachine {

@@ -9,6 +9,7 @@ import { invalidArgument } from '../base/option-checks.ts';
 import { messageOf } from '../base/value-kinds.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import type { Clock } from '../raft/clock/clock.ts';
+import { filesOf } from '../raft/disk-machine.ts';
 import { decodeVersion, OutdatedProgramError, type VersionedMachine } from '../raft/machine-version.ts';
 import type { ReportProblem } from '../raft/node-problem.ts';
 import { decodeCommand } from '../raft/sessions/envelope.ts';
@@ -282,8 +283,10 @@ export class NodeMachine implements StateMachine, VersionedMachine {
 
   #takeSnapshot(): SnapshotSource {
     const source = (this.#machine as Required<StateMachine>).snapshot();
+    // The saved state of a machine on disk is not seen here, and so cannot be escaped: always write a prefix.
+    const unused = filesOf(this.#machine) === undefined ? null : { next: () => null, close: () => undefined };
     // Both snapshots begin in one call, so that they have the state of the same log index.
-    const store = this.#isUsed ? this.#store.snapshot() : null;
+    const store = this.#isUsed ? this.#store.snapshot() : unused;
     return NodeSnapshotSource.of(source, store, this.version);
   }
 

@@ -43,7 +43,7 @@ const flowRanges: TypesOf<Omit<FlowLimits, 'hasExpressConnection'>> = {
   maxInFlightBytes: wholeNumber(1, Number.MAX_SAFE_INTEGER),
   maxUncommittedBytes: wholeNumber(0, Number.MAX_SAFE_INTEGER),
 };
-const compactionRanges: TypesOf<CompactionLimits> = {
+const compactionRanges: TypesOf<Omit<CompactionLimits, 'keptBytes'>> = {
   maxEntries: wholeNumber(1, Number.MAX_SAFE_INTEGER),
   maxBytes: wholeNumber(1, Number.MAX_SAFE_INTEGER),
   keptEntries: wholeNumber(0, Number.MAX_SAFE_INTEGER),

@@ -15,6 +15,7 @@ import { formatValue } from '../base/format-value.ts';
 import { type TypesOf, validateOptions, withDefaults } from '../base/option-checks.ts';
 import { kindOf } from '../base/value-kinds.ts';
 import type { Clock, Random } from './clock/clock.ts';
+import { filesOf, needsOpenNode } from './disk-machine.ts';
 import type { TimerLengths } from './effects/chart-timers.ts';
 import type { WatchedMachine } from './effects/machine-watch.ts';
 import type { VersionedMachine } from './machine-version.ts';
@@ -120,7 +121,7 @@ export interface RaftNodeOptions {
    * When to take a snapshot and compact the log, if `stateMachine` supports snapshots. Unless `maxEntries` or
    * `maxBytes` is set, a snapshot is also taken when the log would be slow to replay.
    */
-  readonly compactionLimits?: Partial<CompactionLimits>;
+  readonly compactionLimits?: Partial<Omit<CompactionLimits, 'keptBytes'>>;
   /**
    * An integer leadership priority per server; the map must be the same on every server. The highest is
    * preferred, and unlisted servers have 0. A leader transfers leadership to a server with a higher priority
@@ -233,6 +234,8 @@ export function checkedOptions(options: RaftNodeOptions) {
   };
   validateOwnId(settings.id, configuration);
   validateStateMachine(options.stateMachine);
+  if (filesOf(options.stateMachine) !== options.storage?.machineFiles)
+    throw needsOpenNode('in a group of a host, or with a storage of your own');
   return settings;
 }
 
@@ -264,12 +267,17 @@ function hasSnapshots(machine: unknown): boolean {
 /** The log of a state machine without snapshots is never compacted. */
 function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions): CompactionLimits {
   const limits = withDefaults(defaultCompactionLimits, compactionLimits);
+  const files = filesOf(stateMachine);
+  // The log of two usual saves. For a lagging follower, the leader keeps more than a transfer leaves unsaved.
+  if (files !== undefined && compactionLimits?.keptEntries == null)
+    return { ...limits, keptEntries: 0, keptBytes: Math.ceil(files.maxUnsavedBytes / 4) };
   if (hasSnapshots(stateMachine)) return limits;
   return { ...limits, maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
 }
 
-/** A program that sets its own limits gets snapshots at those limits only. */
+/** A program that sets its own limits gets snapshots at those limits only. On disk, SaveSchedule decides. */
 function limitsReplay({ stateMachine, compactionLimits: limits }: RaftNodeOptions): boolean {
+  if (filesOf(stateMachine) !== undefined) return false;
   return hasSnapshots(stateMachine) && limits?.maxEntries == null && limits?.maxBytes == null;
 }
 

@@ -16,6 +16,7 @@ export class KeptChanges {
    */
   excessIn(server: ServerState): LogIndex | null {
     const { snapshot, logStart } = server;
+    if (server.compactionLimits.keptBytes !== undefined) return null;
     if (snapshot === null || snapshot === this.#snapshot) return null;
     this.#snapshot = snapshot;
     let bytes = 0;

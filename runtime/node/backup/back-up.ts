@@ -102,7 +102,8 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
   });
   for (const [group, node] of groups) {
     beginItem(labelOf({ group }));
-    await copyGroup(group, node, await historyOfGroup(source, node), writer);
+    const history = await historyOfGroup(source, node);
+    await copyGroup(group, await node.captureState(signal), history, writer);
   }
   for (const { name, access } of tables) {
     beginItem(labelOf({ name }));
@@ -114,11 +115,10 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
 
 async function copyGroup(
   group: string,
-  node: RaftNode,
+  { source, status, stateMachine }: Awaited<ReturnType<RaftNode['captureState']>>,
   history: History | null,
   writer: BackupWriter,
 ): Promise<void> {
-  const { source, status, stateMachine } = await node.captureState();
   try {
     const { currentTerm: term, lastApplied: index, configuration } = status;
     const machine = kindOfMachine(stateMachine);

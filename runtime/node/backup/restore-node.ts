@@ -2,7 +2,7 @@
 
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { SHARED_GROUP } from '../../groups/raft-host.ts';
-import type { StateMachine } from '../../raft/state-machine.ts';
+import { filesOf } from '../../raft/disk-machine.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { zlibChecksum } from '../base/zlib-checksum.ts';
 import { clusterIdOf } from '../cluster/cluster-id.ts';
@@ -14,13 +14,22 @@ import { FileStorage } from '../storage/file-storage.ts';
 import { useStagedBackup } from './restore-backup.ts';
 import { checkFitsNode, initialVotersOf, restoreGroup } from './start-restored.ts';
 
-export function restoreNode(options: ForcedClusterOptions & { readonly stateMachine?: StateMachine }) {
+export function restoreNode(options: ForcedClusterOptions) {
   const { environment, id, dataDir, clusterToken, peers } = options;
   return useStagedBackup(environment, options, async (backup) => {
     checkFitsNode(backup, options.stateMachine ?? undefined);
     const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
     const clusterId = clusterIdOf(clusterToken);
-    const storage = new FileStorage({ environment, directory: dataDir, clusterId, nodeId: id, codec });
+    // The storage refuses files that are left from the old cluster, which the backup would replace.
+    const machineFiles = filesOf(options.stateMachine);
+    const storage = new FileStorage({
+      environment,
+      directory: dataDir,
+      clusterId,
+      nodeId: id,
+      codec,
+      machineFiles,
+    });
     const { snapshot } = await storage.open();
     try {
       const member = { id, peers, nowMs: environment.clock.unixMs(), randomBytes: environment.randomBytes };

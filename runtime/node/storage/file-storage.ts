@@ -13,7 +13,13 @@ import type { EntryCodec } from '../../raft/storage/entry-codec.ts';
 import { netEntries } from '../../raft/storage/net-entries.ts';
 import { assertCoveredBySnapshot, continuesSnapshot } from '../../raft/storage/snapshot-continuity.ts';
 import { describeNeed, type SpaceNeed } from '../../raft/storage/space-need.ts';
-import type { DiskImage, SaveBatch, SnapshotWriter, Storage } from '../../raft/storage/storage.ts';
+import type {
+  DiskImage,
+  MachineFiles,
+  SaveBatch,
+  SnapshotWriter,
+  Storage,
+} from '../../raft/storage/storage.ts';
 import {
   DamagedStorageError,
   DiskFullError,
@@ -65,6 +71,8 @@ export interface FileStorageOptions extends StorageIdentity {
   readonly onLostEntries?: (damage: DamagedStorageError) => void;
   /** @internal How many bytes of the latest batches stay in memory. Default: `segmentBytes`. */
   readonly recentBytes?: number;
+  /** @internal */
+  readonly machineFiles?: MachineFiles | undefined;
 }
 
 const fileStorageOptions: TypesOf<FileStorageOptions> = {
@@ -78,6 +86,7 @@ const fileStorageOptions: TypesOf<FileStorageOptions> = {
   environment: 'unlisted',
   onLostEntries: 'unlisted',
   recentBytes: 'unlisted',
+  machineFiles: 'unlisted',
 };
 
 const DEFAULT_SEGMENT_BYTES = 16 * 1024 * 1024;
@@ -92,6 +101,8 @@ interface Opened {
 }
 
 export class FileStorage implements Storage {
+  /** @internal */
+  readonly machineFiles: MachineFiles | undefined;
   readonly #options: FileStorageOptions;
   readonly #environment: Environment;
   readonly #files: FileSystem;
@@ -111,6 +122,7 @@ export class FileStorage implements Storage {
     const { segmentBytes = DEFAULT_SEGMENT_BYTES } = { ...options, ...environment.limits?.log };
     for (const id of [clusterId, nodeId]) checkId(id);
     this.#options = options;
+    this.machineFiles = options.machineFiles;
     this.#environment = environment;
     this.#files = files;
     const bytes = Math.max(SMALLEST_SEGMENT_BYTES, roundUpToDiskBlock(segmentBytes));
@@ -132,7 +144,8 @@ export class FileStorage implements Storage {
       lock = this.#environment.lockDirectory(this.#files, this.#location.directory);
       syncs = new SyncRecord(this.#files, this.#location.directory);
       votes = await this.#openVotes();
-      this.#snapshots.open();
+      if (this.machineFiles === undefined) this.#snapshots.open();
+      else await this.#snapshots.openWithMachine(this.machineFiles);
       removeLeftovers(this.#location);
       // An incomplete snapshot may have filled the disk, and recovery needs its space.
       await this.#files.whenFreed?.();
@@ -204,6 +217,18 @@ export class FileStorage implements Storage {
 
   createSnapshot(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter {
     return this.#snapshots.create(metadata, this.clusterVersion);
+  }
+
+  /** @internal */
+  createThinSnapshot(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter {
+    // Not the index, which the files of another cluster can have too.
+    const saveId = this.#environment.randomBytes(6).readUIntLE(0, 6) + 1;
+    return this.#snapshots.create(metadata, this.clusterVersion, saveId);
+  }
+
+  /** @internal */
+  get thinBytes(): number | undefined {
+    return this.#snapshots.thinBytes;
   }
 
   readSnapshot(offset: number, maxBytes: number, buffer?: Uint8Array): Uint8Array {

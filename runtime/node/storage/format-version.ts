@@ -43,9 +43,18 @@ export const LATEST_VOTE_FORMAT = formatsOf(LATEST_CLUSTER_VERSION).vote;
  */
 export const SHARED_BLOCKS_FORMAT = 3;
 
+/**
+ * As snapshot format 3, with the id of a save in the header, and without the application's bytes. It needs no
+ * cluster version: it never leaves its server, and only a program that calls `onDisk` writes it.
+ */
+export const THIN_SNAPSHOT_FORMAT = 4;
+
 /** Readers accept these at every cluster version. */
 export const READABLE_LOG_FORMATS = [SHARED_BLOCKS_FORMAT, ...DISK_FORMATS.map(({ log }) => log)];
-export const READABLE_SNAPSHOT_FORMATS = DISK_FORMATS.map(({ snapshot }) => snapshot);
+export const READABLE_SNAPSHOT_FORMATS = [
+  THIN_SNAPSHOT_FORMAT,
+  ...DISK_FORMATS.map(({ snapshot }) => snapshot),
+];
 
 /** The magic number that begins a file or a batch: three letters and the format, as a little-endian u32. */
 export function magicOf(letters: string, format: number): number {

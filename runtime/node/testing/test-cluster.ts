@@ -9,6 +9,7 @@ import { invalidArgument, type TypesOf, validateNumber, validateOptions } from '
 import { commonOptions, definedOptions } from '../../base/passed-options.ts';
 import type { MapStore } from '../../member/maps/shared-map.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
+import { filesOf, needsOpenNode } from '../../raft/disk-machine.ts';
 import type { NodeProblem } from '../../raft/node-problem.ts';
 import { MAX_TIMER_MS, numericOptions } from '../../raft/option-ranges.ts';
 import { defaultTimers, type RaftNodeOptions } from '../../raft/raft-node-options.ts';
@@ -167,7 +168,7 @@ export class TestCluster {
       dataDir: resolve('/', id),
       clusterToken: 'test',
       peers: Object.fromEntries(this.ids.map((each) => [each, `${hostOf(each)}:2380`])),
-      ...(merged.stateMachine && { stateMachine: merged.stateMachine(id) }),
+      ...(merged.stateMachine && { stateMachine: inMemory(merged.stateMachine(id)) }),
       onLeader: (leaderId) => leaderId === id && this.#store.moveWatches(),
       // The test itself causes the problems with peers.
       onProblem: (problem) => problem.peer ?? (merged.onProblem ?? warnOfProblem)(problem as NodeProblem),
@@ -255,4 +256,10 @@ export class TestCluster {
   #throwIfClosed(): void {
     if (this.#isClosed) throw new NodeStoppedError('The test cluster was closed.', { outcome: 'refused' });
   }
+}
+
+/** The data directories are in memory, so a machine on disk would write to a path that is not its own. */
+function inMemory(machine: StateMachine): StateMachine {
+  if (filesOf(machine) !== undefined) throw needsOpenNode('in a test cluster');
+  return machine;
 }

@@ -28,6 +28,8 @@ export interface EntryApplierDependencies {
   readonly watch: MachineWatch;
   /** Whether any client is waiting for a response. */
   readonly isAwaited: () => boolean;
+  /** True while no further command may begin. A later step ends that. Default: never. */
+  readonly isHeld?: () => boolean;
   /** Delivers the event to the core, ahead of any other event. */
   readonly onApplied: (event: EntriesApplied) => void;
   /**
@@ -109,6 +111,7 @@ export class EntryApplier {
   /** Call this after each step. Reschedules itself if one slice is not enough. */
   advance(): void {
     if (this.#isScheduled || this.#isApplying || this.#waiting.length === 0) return;
+    if (!this.#workHasBegun && this.#dependencies.isHeld?.() === true) return;
     if (this.#budget.isSpent()) return this.#schedule();
     const thrown = this.#applySlice();
     // After a shortage, the command has not reached the state machine, and is read again after a pause.

@@ -113,7 +113,7 @@ const CHUNK_BYTES = 256 * 1024;
 
 export interface RestoreDependencies {
   readonly id: NodeId;
-  readonly storage: Pick<Storage, 'readSnapshot'>;
+  readonly storage: Pick<Storage, 'readSnapshot' | 'machineFiles' | 'thinBytes'>;
   readonly clock: Clock;
   readonly stateMachine: StateMachine;
 }
@@ -127,6 +127,7 @@ export async function restoreStateMachine(
   metadata: SnapshotMetadata,
 ): Promise<void> {
   const { id, stateMachine } = dependencies;
+  const { machineFiles, thinBytes } = dependencies.storage;
   if (stateMachine.restore === undefined) {
     throw new InvalidOptionsError(
       `Cannot start server ${id}: its disk has a snapshot, but its state machine has no restore(). Add it.`,
@@ -135,9 +136,15 @@ export async function restoreStateMachine(
   // Slow calls are not reported here, because no peer depends on a server that is still starting.
   const watch: Stopwatch = { time: (_call, run) => run() };
   const late: unknown[] = [];
+  if (machineFiles !== undefined) machineFiles.isKept = thinBytes !== undefined;
   const sink = beginRestore(stateMachine, watch, (cause) => late.push(cause));
+  if (machineFiles !== undefined) machineFiles.isKept = false;
   try {
-    await writeChunks(sink, dependencies, metadata);
+    await writeChunks(sink, dependencies, thinBytes ?? metadata.bytes);
+    if (machineFiles !== undefined)
+      await machineFiles.verify().catch((cause: unknown) => {
+        throw restoreFailed(`verify() has thrown ${formatThrown(cause)}`, cause);
+      });
     sink.finish();
     // If the sink's methods are async by mistake, their rejections arrive in the next microtask.
     await Promise.resolve();
@@ -151,7 +158,7 @@ export async function restoreStateMachine(
 async function writeChunks(
   sink: SnapshotSink,
   { storage, clock, stateMachine }: RestoreDependencies,
-  { bytes }: SnapshotMetadata,
+  bytes: number,
 ) {
   const budget = new TurnBudget(clock);
   // V8 starts a full garbage collection after every 64 MiB of new buffers, so one buffer serves all chunks.
@@ -159,7 +166,7 @@ async function writeChunks(
   const buffer =
     stateMachine.sharesBuffers === true ? new Uint8Array(Math.min(bytes, CHUNK_BYTES)) : undefined;
   for (let offset = 0; offset < bytes; ) {
-    const chunk = storage.readSnapshot(offset, Math.min(bytes, CHUNK_BYTES), buffer);
+    const chunk = storage.readSnapshot(offset, Math.min(bytes - offset, CHUNK_BYTES), buffer);
     sink.write(chunk);
     offset += chunk.byteLength;
     if (!budget.isSpent()) continue;

@@ -61,6 +61,11 @@ export interface OrderedEffectsDependencies {
   readonly image: DiskImage;
 }
 
+/** These keep their order. The leader takes chunks for lost if a later heartbeat gets its response first. */
+const reportsOnChunks = (message: ServerMessage): boolean =>
+  message.type === 'InstallSnapshotResponse' ||
+  (message.type === 'AppendEntriesResponse' && !message.isExpress && Boolean(message.pieceNumber));
+
 export class OrderedEffects implements StepEffects {
   readonly startTimer: StepEffects['startTimer'];
   readonly cancelTimer: StepEffects['cancelTimer'];
@@ -146,6 +151,20 @@ export class OrderedEffects implements StepEffects {
    * Most responses to AppendEntries wait for all earlier writes, to stay in order: see `awaitedIndex`.
    */
   send(to: NodeId, message: ServerMessage): void {
+    if (this.#snapshots.hasBacklog && reportsOnChunks(message)) this.#sendAfterChunks(to, message);
+    else this.#sendAfterWrites(to, message);
+  }
+
+  /** Otherwise the leader's window would not limit the chunks in memory, if the disk is the slower part. */
+  #sendAfterChunks(to: NodeId, message: ServerMessage): void {
+    this.#snapshots.afterBacklog(() => {
+      if (this.#stopped) return;
+      this.#sendAfterWrites(to, message);
+      this.#transport.flush();
+    });
+  }
+
+  #sendAfterWrites(to: NodeId, message: ServerMessage): void {
     const index = awaitedIndex(message);
     if (this.#saves.areNeededFor(index)) this.#saves.hold(to, message);
     else if (this.#writing && isNeededFor(this.#writing, index)) this.#held.push({ to, message });

@@ -9,6 +9,7 @@ import type {
   SnapshotMetadata,
   SnapshotSaved,
 } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import { SnapshotRefusedError } from '../../base/errors.ts';
 import type { Clock } from '../clock/clock.ts';
 import type { ReportProblem } from '../node-problem.ts';
@@ -38,6 +39,8 @@ interface SnapshotCoordinatorDependencies {
   readonly disk?: Pick<DiskWatch, 'reportFull' | 'reportSpace'>;
   /** True while a command is partly applied. No snapshot can start meanwhile. */
   readonly isMidCommand: () => boolean;
+  /** True while a backup reads the latest snapshot, which no local one may replace then. Default: never. */
+  readonly isPinned?: () => boolean;
   /** Delivers an event to the core. */
   readonly onEvent: (event: SnapshotSaved | SnapshotFailed | CompactionRequested) => void;
   /** Stops the node: the disk has failed, or a snapshot is damaged. */
@@ -68,6 +71,21 @@ export class SnapshotCoordinator {
   constructor(dependencies: SnapshotCoordinatorDependencies, committed: SnapshotMetadata | null) {
     this.#dependencies = dependencies;
     this.#committed = committed;
+  }
+
+  /** True until a local snapshot is durable, has failed, or has given way to the leader's. */
+  get isTaking(): boolean {
+    return this.#job?.isTaking === true || this.#waiting?.isTaking === true;
+  }
+
+  /** Whether the disk is behind the chunks that the leader has sent. */
+  get hasBacklog(): boolean {
+    return (this.#waiting ?? this.#job)?.hasBacklog === true;
+  }
+
+  /** Calls `onWritten` once the present backlog is written or dropped. Requires `hasBacklog`. */
+  afterBacklog(onWritten: () => void): void {
+    (this.#waiting ?? this.#job)?.afterBacklog(onWritten);
   }
 
   take(metadata: SnapshotMetadata): void {
@@ -139,12 +157,14 @@ export class SnapshotCoordinator {
    * twice, so the request fails and the core issues a new one.
    */
   #takeRequested(metadata: SnapshotMetadata): void {
-    const { isMidCommand, onEvent } = this.#dependencies;
+    const { isMidCommand, isPinned, onEvent } = this.#dependencies;
     if (isMidCommand()) {
       this.#requestIsStale = true;
       return;
     }
     this.#requested = null;
+    if (isPinned?.())
+      return onEvent({ type: 'SnapshotFailed', lastIncludedIndex: metadata.lastIncludedIndex });
     if (this.#requestIsStale) {
       onEvent({ type: 'SnapshotFailed', lastIncludedIndex: metadata.lastIncludedIndex });
       return onEvent({ type: 'CompactionRequested' });
@@ -240,14 +260,16 @@ export class SnapshotCoordinator {
   }
 
   #workLater(isAfterPause: boolean): void {
-    const { clock } = this.#dependencies;
-    if (isAfterPause) clock.startTimer(PAUSE_MS, () => this.#work());
+    const { clock, storage } = this.#dependencies;
+    // The commands of a machine on disk wait for the snapshot, so a pause would not help them.
+    if (isAfterPause && storage.machineFiles === undefined) clock.startTimer(PAUSE_MS, () => this.#work());
     else clock.defer(() => this.#work());
   }
 
   #end(job: SnapshotJob, metadata: SnapshotMetadata): void {
     if (this.#stopped) return;
     this.#committed = metadata;
+    job.isTaking = false;
     this.#dependencies.disk?.reportSpace('ownSnapshot', 'receivedSnapshot');
     this.#dependencies.onEvent({ type: 'SnapshotSaved', snapshot: metadata });
     this.#finishJob(job);
@@ -263,15 +285,16 @@ export class SnapshotCoordinator {
     this.#finishJob(job);
     if (cause instanceof DiskFullError)
       this.#dependencies.disk?.reportFull(job.isReceived ? 'receivedSnapshot' : 'ownSnapshot');
-    this.#reportFailure(job.metadata, cause);
+    this.#reportFailure(job.metadata, cause, job.isReceived);
   }
 
   /** Notifies the core, and reports a problem if the state machine was the cause. */
-  #reportFailure({ lastIncludedIndex }: SnapshotMetadata, cause: unknown): void {
+  #reportFailure({ lastIncludedIndex }: SnapshotMetadata, cause: unknown, isReceived = false): void {
     if (cause instanceof SnapshotRefusedError) {
-      const detail =
-        `The state machine did not return a snapshot at entry ${lastIncludedIndex}: ${cause.message}. The server keeps ` +
-        'running, but cannot compact its log. Fix the state machine.';
+      const detail = isReceived
+        ? cause.message
+        : `The state machine did not return a snapshot at entry ${lastIncludedIndex}: ${cause.message}. The server keeps ` +
+          'running, but cannot compact its log. Fix the state machine.';
       this.#dependencies.onProblem({ kind: 'snapshotRefused', peer: null, detail });
     }
     this.#dependencies.onEvent({ type: 'SnapshotFailed', lastIncludedIndex });
@@ -307,6 +330,8 @@ interface JobCalls {
 const BURST_BYTES = 256 * 1024;
 /** What was read ahead is appended at once, which takes about a millisecond per MiB. */
 const MAX_AHEAD_BYTES = 4 * 1024 * 1024;
+/** One chunk of the usual size is no backlog, so that the disk and the network can work at the same time. */
+const BUFFERED_BYTES = 256 * 1024;
 
 /** One snapshot that is being written to the disk. */
 class SnapshotJob {
@@ -314,6 +339,8 @@ class SnapshotJob {
   /** Whether a storage call is in progress. */
   isBusy = false;
   isCommitting = false;
+  /** True for a local snapshot that is not durable yet. */
+  isTaking: boolean;
   /** Bytes of a local snapshot written since the last pause. */
   #unpausedBytes = 0;
   readonly #kind: JobKind;
@@ -321,6 +348,10 @@ class SnapshotJob {
   #sink: SnapshotSink | null = null;
   /** Received from the leader, and not written yet. */
   readonly #chunks: Uint8Array[] = [];
+  #receivedBytes = 0;
+  #writtenBytes = 0;
+  /** In order. Each is called when `#writtenBytes` reaches its `bytes`. */
+  readonly #waiters: { readonly bytes: number; readonly onWritten: () => void }[] = [];
   /** Its first `#aheadBytes` were read ahead, and are not written yet. */
   #ahead = new Uint8Array(0);
   #aheadBytes = 0;
@@ -330,6 +361,7 @@ class SnapshotJob {
   constructor(metadata: SnapshotMetadata, kind: JobKind) {
     this.metadata = metadata;
     this.#kind = kind;
+    this.isTaking = !this.isReceived;
   }
 
   /** Whether the leader sends the snapshot. */
@@ -340,6 +372,21 @@ class SnapshotJob {
   /** Queues a chunk from the leader. */
   addChunk(chunk: Uint8Array): void {
     this.#chunks.push(chunk);
+    this.#receivedBytes += chunk.length;
+  }
+
+  get hasBacklog(): boolean {
+    return this.#receivedBytes - BUFFERED_BYTES > this.#writtenBytes;
+  }
+
+  afterBacklog(onWritten: () => void): void {
+    this.#waiters.push({ bytes: this.#receivedBytes - BUFFERED_BYTES, onWritten });
+  }
+
+  #noteWritten(bytes: number): void {
+    this.#writtenBytes += bytes;
+    while (this.#waiters[0] !== undefined && this.#waiters[0].bytes <= this.#writtenBytes)
+      this.#waiters.shift()?.onWritten();
   }
 
   endChunks(): void {
@@ -370,6 +417,8 @@ class SnapshotJob {
 
   /** Writes the next chunk, or commits the snapshot. Throws storage and state machine errors. */
   advance(storage: Storage, calls: JobCalls): void {
+    if (!this.isReceived && storage.machineFiles !== undefined)
+      this.#writer ??= defined(storage.createThinSnapshot?.(this.metadata));
     this.#writer ??= storage.createSnapshot(this.metadata);
     const chunk = this.#nextChunk();
     if (chunk !== null) return this.#append(this.#writer, chunk, calls);
@@ -383,6 +432,7 @@ class SnapshotJob {
     if ('source' in this.#kind) this.#kind.source.close();
     else this.#sink?.abandon();
     if (!this.isCommitting) this.#writer?.discard();
+    this.#noteWritten(Number.POSITIVE_INFINITY);
   }
 
   /** Returns null if no chunk is available yet. */
@@ -409,10 +459,14 @@ class SnapshotJob {
   #append(writer: SnapshotWriter, chunk: Uint8Array, calls: JobCalls): void {
     const isBurst = this.#isBurst(chunk.length);
     const appended = writer.append(chunk) ?? undefined;
-    if (appended === undefined) return calls.appended(isBurst);
+    const onAppended = () => {
+      calls.appended(isBurst);
+      this.#noteWritten(chunk.length);
+    };
+    if (appended === undefined) return onAppended();
     this.isBusy = true;
     appended.then(
-      () => this.#continue(() => calls.appended(isBurst)),
+      () => this.#continue(onAppended),
       (cause: unknown) => this.#continue(() => calls.failed(cause)),
     );
   }

@@ -42,6 +42,22 @@ export interface SaveBatch {
   readonly entries: readonly (readonly LogEntry[])[];
 }
 
+/** @internal The files of a DiskMachine. Except for `verify`, the methods fail with StorageFailedError. */
+export interface MachineFiles {
+  readonly maxUnsavedBytes: number;
+  /** Null unless they are open. */
+  readonly directory: string | null;
+  /** While this is true, a restore is of a thin snapshot, and leaves the files alone. */
+  isKept: boolean;
+  open(directory: string): Promise<number>;
+  save(id: number): Promise<void>;
+  size(): number;
+  read(offset: number, target: Uint8Array): void;
+  /** Checks what the latest restore has received. Rejects with the application's error. */
+  verify(): Promise<void>;
+  close(): Promise<void>;
+}
+
 export interface Storage {
   /**
    * Opens the storage and recovers from a crash. Call it once, before any other method. Drops a log that a
@@ -70,6 +86,15 @@ export interface Storage {
   write(batch: SaveBatch): Promise<void> | void;
   /** @internal The same object for all servers that share a log, and therefore restart together. */
   readonly sharedLog?: object;
+  /** @internal The storage opens, saves and closes them. */
+  readonly machineFiles?: MachineFiles | undefined;
+  /**
+   * @internal Set if the latest snapshot is thin: only this many of its bytes are stored, and the rest is the
+   * saved state of `machineFiles`.
+   */
+  readonly thinBytes?: number | undefined;
+  /** @internal Like `createSnapshot`, but the commit saves `machineFiles`, which supply the end. */
+  createThinSnapshot?(metadata: Omit<SnapshotMetadata, 'bytes'>): SnapshotWriter;
   /** A hint that the commands up to this index will probably not be read again, and need no memory. */
   evict?(index: number): void;
   /**

@@ -3,6 +3,7 @@
 import type { ForceRefusal } from '../../../../generated/admission-vocabulary.ts';
 import { type Configuration, membersOf } from '../../../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../../../base/errors.ts';
+import type { StateMachine } from '../../../raft/state-machine.ts';
 import { Admission } from '../../cluster/admission.ts';
 import { clusterIdOf, foundersOf } from '../../cluster/cluster-id.ts';
 import { readHistoryRecord } from '../../cluster/history-file.ts';
@@ -28,6 +29,7 @@ export interface ForcedClusterOptions {
   readonly tls?: TlsOptions;
   readonly listen?: string;
   readonly forceNewCluster?: boolean;
+  readonly stateMachine?: StateMachine;
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   savedConfigurations,
 } from '../../../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../../../base/errors.ts';
+import { filesOf } from '../../../raft/disk-machine.ts';
 import { sealedEntryCodec } from '../../../raft/storage/entry-codec.ts';
 import { isFullDisk } from '../../../raft/storage/storage-errors.ts';
 import { zlibChecksum } from '../../base/zlib-checksum.ts';
@@ -55,6 +56,7 @@ async function changeDirectory(
     clusterId: clusterIdOf(clusterToken),
     nodeId: id,
     codec,
+    machineFiles: filesOf(options.stateMachine),
   });
   const { currentTerm, votedFor, snapshot, log } = await storage.open();
   try {

@@ -6,14 +6,20 @@ import {
   decodeSnapshotMetadata,
   encodeSnapshotMetadata,
 } from '../../../raft/storage/snapshot-metadata-bytes.ts';
-import { readText, writeInteger, writeText } from '../binary-fields.ts';
-import { formatsByMagic, magicOf, READABLE_SNAPSHOT_FORMATS } from '../format-version.ts';
+import { readInteger, readText, writeInteger, writeText } from '../binary-fields.ts';
+import {
+  formatsByMagic,
+  magicOf,
+  READABLE_SNAPSHOT_FORMATS,
+  THIN_SNAPSHOT_FORMAT,
+} from '../format-version.ts';
 import type { StorageIdentity } from '../log/segment-header.ts';
 import { roundUpToSector } from '../sectors.ts';
 
 const LETTERS = 'SNP';
 const FORMATS_BY_MAGIC = formatsByMagic(LETTERS, READABLE_SNAPSHOT_FORMATS);
 const IDS_AT = 8;
+const SAVE_ID_BYTES = 8;
 /** A header with a larger size is invalid. */
 const LARGEST_HEADER_BYTES = 2 * 1024 * 1024;
 
@@ -31,12 +37,17 @@ export interface SnapshotHeader extends StorageIdentity {
   readonly metadata: SnapshotMetadata;
   /** The offset of the first block. */
   readonly headerBytes: number;
+  /** Only in a thin snapshot: the id of the state machine's save that completes it. */
+  readonly saveId?: number | undefined;
 }
 
 export function snapshotName({ lastIncludedIndex, lastIncludedTerm }: SnapshotPosition): string {
   const digits = (number: number) => String(number).padStart(16, '0');
   return `snapshot-${digits(lastIncludedIndex)}-${digits(lastIncludedTerm)}.snapshot`;
 }
+
+/** The name of a thin snapshot until its save is known to be durable. */
+export const unsavedName = (saveId: number): string => `save-${saveId}.new`;
 
 /** Returns the position in a file name; null if the file is not a snapshot. */
 export function snapshotPositionOf(name: string): { readonly index: number; readonly term: number } | null {
@@ -48,14 +59,19 @@ export function snapshotPositionOf(name: string): { readonly index: number; read
  * Returns the size of the header. It is needed before the length of the snapshot is known, so it reserves
  * space for the largest possible length.
  */
-export function headerBytesOf(identity: StorageIdentity, metadata: Omit<SnapshotMetadata, 'bytes'>): number {
+export function headerBytesOf(
+  identity: StorageIdentity,
+  metadata: Omit<SnapshotMetadata, 'bytes'>,
+  saveId?: number,
+): number {
   const longest = encodeSnapshotMetadata({ ...metadata, bytes: Number.MAX_SAFE_INTEGER }).length;
   const idBytes = 4 + 4 + Buffer.byteLength(identity.clusterId) + Buffer.byteLength(identity.nodeId);
-  return roundUpToSector(IDS_AT + idBytes + longest + CHECKSUM_BYTES);
+  const saveIdBytes = saveId === undefined ? 0 : SAVE_ID_BYTES;
+  return roundUpToSector(IDS_AT + idBytes + longest + saveIdBytes + CHECKSUM_BYTES);
 }
 
 export function encodeSnapshotHeader(header: SnapshotHeader): Buffer {
-  const { version, clusterId, nodeId, metadata, headerBytes } = header;
+  const { version, clusterId, nodeId, metadata, headerBytes, saveId } = header;
   const bytes = Buffer.alloc(headerBytes);
   bytes.writeUInt32LE(magicOf(LETTERS, version), 0);
   bytes.writeUInt32LE(headerBytes, 4);
@@ -63,6 +79,7 @@ export function encodeSnapshotHeader(header: SnapshotHeader): Buffer {
   const metadataBytes = encodeSnapshotMetadata(metadata);
   bytes.writeUInt32LE(metadataBytes.length, metadataAt);
   bytes.set(metadataBytes, metadataAt + 4);
+  if (saveId !== undefined) writeInteger(bytes, saveId, headerBytes - CHECKSUM_BYTES - SAVE_ID_BYTES);
   bytes.writeUInt32LE(crc32(bytes.subarray(0, headerBytes - CHECKSUM_BYTES)), headerBytes - CHECKSUM_BYTES);
   return bytes;
 }
@@ -89,8 +106,11 @@ export function decodeSnapshotHeader(bytes: Buffer): SnapshotHeader | { readonly
   const metadata = decodeSnapshotMetadata(metadataBytes);
   if ('refusal' in metadata) return metadata;
   const version = bytes.readUInt8(LETTERS.length);
-  const header: SnapshotHeader = { version, clusterId, nodeId, metadata, headerBytes: bytes.length };
-  const isComplete = clusterId !== '' && nodeId !== '' && headerBytesOf(header, metadata) === bytes.length;
+  const saveId =
+    version === THIN_SNAPSHOT_FORMAT ? readInteger(bytes, checksumAt - SAVE_ID_BYTES) : undefined;
+  const header: SnapshotHeader = { version, clusterId, nodeId, metadata, headerBytes: bytes.length, saveId };
+  const isComplete =
+    clusterId !== '' && nodeId !== '' && headerBytesOf(header, metadata, saveId) === bytes.length;
   if (isComplete && encodeSnapshotHeader(header).equals(bytes)) return header;
   return { refusal: 'fields with another encoding than expected' };
 }

@@ -1,0 +1,162 @@
+/**
+ * Decides when a machine on disk is saved. A save changes the files, so it waits for the followers and
+ * backups that read them. Meanwhile commands are slowed down, or the pause of that save would have no limit.
+ */
+
+import {
+  type CompactionRequested,
+  entryAt,
+  noFollowerReceivesSnapshot,
+  type ServerState,
+  snapshotIndex,
+  snapshotIsPossible,
+  weightOf,
+} from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
+import { SnapshotRefusedError } from '../../base/errors.ts';
+import type { RaftNodeSettings } from '../raft-node-options.ts';
+import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
+
+/** The share of `maxUnsavedBytes` at which a save is due. */
+const DUE_SHARE = 1 / 8;
+/** A short command can change much, so the time of applying counts too. */
+const BYTES_PER_MS = 64 * 1024;
+/** A reader that delays a command for this long loses its files, well before requests time out. */
+const MAX_DELAY_MS = 2000;
+const RETRY_MS = 1000;
+const CHUNK_BYTES = 256 * 1024;
+
+interface SaveScheduleDependencies {
+  readonly server: ServerState;
+  readonly settings: Pick<RaftNodeSettings, 'id' | 'storage' | 'transport' | 'clock' | 'onProblem'>;
+  readonly machine: { readonly replayMs: number };
+  readonly snapshots: Pick<SnapshotCoordinator, 'isTaking' | 'read'>;
+  /** Delivers an event to the core. */
+  readonly onEvent: (event: CompactionRequested) => void;
+}
+
+export class SaveSchedule {
+  readonly #dependencies: SaveScheduleDependencies;
+  /** The backups that read the latest snapshot. */
+  readonly #backups = new Set<{ offset: number }>();
+  /** The entries after the snapshot and up to `index` have `bytes`. `replayMs` is that of the snapshot. */
+  #unsaved = { snapshotIndex: 0, index: 0, bytes: 0, replayMs: 0 };
+  /** The last entry that was waiting when commands were held back for a reader, until it is applied. */
+  #delayed: { readonly index: number; readonly sinceMs: number } | null = null;
+  /** A backup waits for a save that covers this entry. */
+  #wantedIndex = 0;
+  /** A save that fails, as on a full disk, is not repeated before this time. */
+  #retryAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: SaveScheduleDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get isPinned(): boolean {
+    return this.#backups.size > 0;
+  }
+
+  /** The machine is saved at the end of a snapshot, and must still have the state of its index then. */
+  get holdsCommands(): boolean {
+    return this.#dependencies.snapshots.isTaking || this.#outrunsReaders();
+  }
+
+  /** Call this after each step. */
+  observe(): void {
+    const { server, settings, onEvent } = this.#dependencies;
+    const isFull = server.snapshot !== null && settings.storage.thinBytes === undefined;
+    // A full snapshot doubles the space, and each start would restore it again.
+    const isDue = this.#unsavedShare() >= DUE_SHARE || isFull || this.#wantedIndex > snapshotIndex(server);
+    if (!isDue || !snapshotIsPossible(server) || settings.clock.nowMs() < this.#retryAtMs) return;
+    if (this.#hasReaders()) {
+      if (this.#delayMs() < MAX_DELAY_MS) return;
+      this.#dropReaders();
+    }
+    this.#retryAtMs = settings.clock.nowMs() + RETRY_MS;
+    onEvent({ type: 'CompactionRequested' });
+  }
+
+  /** Opens the saved state for a backup, if it covers `index`. Otherwise asks for a save, and returns null. */
+  pin(index: number) {
+    const { server, snapshots, settings } = this.#dependencies;
+    this.#wantedIndex = Math.max(this.#wantedIndex, index);
+    this.observe();
+    const { snapshot, takingSnapshot } = server;
+    if (takingSnapshot !== null) return null;
+    if (settings.clock.nowMs() < this.#retryAtMs)
+      throw new SnapshotRefusedError(
+        `Cannot back up ${settings.id}: it has failed to save its state machine. Check its disk, or use ` +
+          'another member.',
+      );
+    if (snapshot === null || snapshot.lastIncludedIndex < index) return null;
+    const backup = { offset: 0 };
+    const next = () => {
+      if (backup.offset === snapshot.bytes) return null;
+      const chunk = snapshots.read(snapshot, backup.offset, CHUNK_BYTES);
+      if (chunk === null)
+        throw new SnapshotRefusedError(
+          'Cannot finish the backup: the server has stopped, or has had to save its state machine meanwhile. ' +
+            'Try again with fewer writes, a faster destination, or a higher maxUnsavedBytes.',
+        );
+      backup.offset += chunk.length;
+      return chunk;
+    };
+    this.#backups.add(backup);
+    return { snapshot, source: { next, close: () => void this.#backups.delete(backup) } };
+  }
+
+  #unsavedShare(): number {
+    const { server, settings, machine } = this.#dependencies;
+    const index = snapshotIndex(server);
+    if (index !== this.#unsaved.snapshotIndex) {
+      this.#unsaved = { snapshotIndex: index, index, bytes: 0, replayMs: machine.replayMs };
+      this.#retryAtMs = Number.NEGATIVE_INFINITY;
+      this.#delayed = null;
+    }
+    const unsaved = this.#unsaved;
+    for (; unsaved.index < server.lastApplied; unsaved.index += 1)
+      unsaved.bytes += weightOf(defined(entryAt(server, unsaved.index + 1)));
+    const work = Math.max(unsaved.bytes, (machine.replayMs - unsaved.replayMs) * BYTES_PER_MS);
+    return work / defined(settings.storage.machineFiles).maxUnsavedBytes;
+  }
+
+  #hasReaders(): boolean {
+    const { server, settings } = this.#dependencies;
+    if (this.isPinned || !noFollowerReceivesSnapshot(server)) return true;
+    // The core loses its patience after half a second. A save is nearly always due then, and would waste all.
+    return [...server.followers.values()].some(
+      ({ id, snapshotOffset, nextOffset }) =>
+        snapshotOffset > 0 &&
+        nextOffset < defined(server.snapshot).bytes &&
+        settings.transport.isReachable(id),
+    );
+  }
+
+  /** Half of the limit is free. The other half follows the progress of the foremost reader. */
+  #outrunsReaders(): boolean {
+    const { snapshot, followers } = this.#dependencies.server;
+    if (snapshot === null || !this.#hasReaders()) return false;
+    const offset = Math.max(
+      ...[...this.#backups].map((backup) => backup.offset),
+      ...[...followers.values()].map(({ snapshotOffset }) => snapshotOffset),
+    );
+    return this.#unsavedShare() > (1 + offset / snapshot.bytes) / 2;
+  }
+
+  #delayMs(): number {
+    const { lastApplied, applyingIndex } = this.#dependencies.server;
+    const nowMs = this.#dependencies.settings.clock.nowMs();
+    if (lastApplied >= (this.#delayed?.index ?? 0))
+      this.#delayed = this.#outrunsReaders() ? { index: applyingIndex, sinceMs: nowMs } : null;
+    return nowMs - (this.#delayed?.sinceMs ?? nowMs);
+  }
+
+  #dropReaders(): void {
+    const what = this.isPinned ? 'A backup has failed' : 'The transfer to a member begins again';
+    const detail =
+      `${what}, because the state machine had to be saved before its files were read to the end. If this ` +
+      'recurs, write less meanwhile, or raise maxUnsavedBytes of onDisk().';
+    this.#backups.clear();
+    this.#dependencies.settings.onProblem({ kind: 'snapshotRefused', peer: null, detail });
+  }
+}

@@ -1,6 +1,6 @@
 /** To replay a failure, run the file that failed with `-t 'seed 17$'`. CHART_SEEDS sets the number of seeds. */
 
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
 import { byTier } from '../../setup/tier.ts';
 import { compareWithXState } from './compare-with-xstate.ts';
 
@@ -11,6 +11,5 @@ const seeds = Array.from(
 
 it.each(seeds)("a durable actor has the states and effects of XState's own: seed %i", compareWithXState);
 
-it('seed 335 still differs from XState in the digest of its transitions, for an unknown cause', async () => {
-  await expect(compareWithXState(335)).rejects.toThrow(/^step 2: expected/);
-});
+it("a child's guard that throws on a renamed delay reaches onError, as in XState: seed 335", () =>
+  compareWithXState(335));

@@ -40,6 +40,7 @@ export interface Given {
   readonly maxEntries?: number;
   readonly maxBytes?: number;
   readonly keptEntries?: number;
+  readonly keptBytes?: number;
   readonly pieceBytes?: number;
   /** The leadership priorities. */
   readonly priorities?: Readonly<Record<string, number>>;
@@ -66,12 +67,13 @@ export class ServerUnderTest {
       hasExpressConnection = false,
     } = given;
     const { maxEntries = 1000, maxBytes = 1_000_000, keptEntries = 0, pieceBytes = 10 } = given;
+    const kept = given.keptBytes === undefined ? {} : { keptBytes: given.keptBytes };
     const state = bootServerState({
       id: id as NodeId,
       configuration: given.configuration ?? simpleConfiguration(voters as readonly NodeId[]),
       batchLimits: { maxBatchBytes, maxBatchEntries },
       flowLimits: { maxInFlightMessages, maxInFlightBytes, maxUncommittedBytes, hasExpressConnection },
-      compactionLimits: { maxEntries, maxBytes, keptEntries, pieceBytes },
+      compactionLimits: { maxEntries, maxBytes, keptEntries, pieceBytes, ...kept },
       priorities: Object.entries(given.priorities ?? {}).map(([name, priority]) => ({
         id: name as NodeId,
         priority,

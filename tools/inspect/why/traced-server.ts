@@ -127,7 +127,7 @@ export class TracedServer {
 
   #log(): readonly LogEntry[] {
     if (this.#known.kind === 'live') return this.#known.server.log;
-    return this.#known.kind === 'boot' ? this.#known.image.log : [];
+    return this.#known.kind === 'boot' ? bootServerState(this.#known.image).log : [];
   }
 
   #load(line: LineOf<'log'>): void {

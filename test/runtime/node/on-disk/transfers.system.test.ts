@@ -1,0 +1,178 @@
+/** Three nodes with a state machine on disk, on the simulator's machines. A tick is a millisecond. */
+
+import { expect, it } from 'vitest';
+import { defined } from '../../../../runtime/base/assert.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
+import { type OpenNodeOptions, openNodeIn } from '../../../../runtime/node/open/open-node.ts';
+import { onDisk } from '../../../../runtime/raft/disk-machine.ts';
+import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { DATA_DIRECTORY } from '../../../../tools/verification/simulate/hosts/simulated-files.ts';
+import { SimulatedMachine } from '../../../../tools/verification/simulate/hosts/simulated-machine.ts';
+import { SimulatedWires } from '../../../../tools/verification/simulate/hosts/simulated-wires.ts';
+import { World } from '../../../../tools/verification/simulate/world.ts';
+import { ADD, SavedCounter } from './saved-counter.ts';
+
+const MEBIBYTE = 1024 * 1024;
+const FILE_BYTES = 24 * MEBIBYTE;
+/** The commands that `maxUnsavedBytes` allows. */
+const MAX_UNSAVED = 80;
+
+/** n1 leads. */
+async function cluster() {
+  const plan = drawHostsPlan(1, 0, { slow: true });
+  const slow = { ...defined(plan.slow), roundTripTicks: 2 };
+  const world = new World({ ...plan, slow, bytesPerTick: 100_000 }, null);
+  world.timeline.settlesAllPromises = true;
+  const wires = new SimulatedWires(world);
+  const problems: string[] = [];
+  const pass = (ticks: number) => world.advance(ticks, plan.eagerTurns);
+  const finish = async <Result>(call: Promise<Result>) => {
+    let isSettled = false;
+    void Promise.allSettled([call]).then(() => (isSettled = true));
+    while (!isSettled) await pass(1);
+    return await call;
+  };
+  const memberOf = (number: number) => {
+    const member = {
+      machine: new SimulatedMachine(number, world, wires),
+      counter: new SavedCounter(undefined, FILE_BYTES),
+      node: undefined as unknown as RaftNode,
+      async start(options: Partial<OpenNodeOptions> = {}) {
+        const opening = openNodeIn(member.machine.boot(), {
+          id: `n${number + 1}`,
+          dataDir: DATA_DIRECTORY,
+          clusterToken: 'on disk',
+          peers: { n1: '127.0.0.1:2380', n2: '127.0.0.2:2380', n3: '127.0.0.3:2380' },
+          priorities: { n1: 1 },
+          stateMachine: onDisk(member.counter, { maxUnsavedBytes: MAX_UNSAVED * (512 + ADD.length) }),
+          onProblem: ({ kind, detail }) => kind === 'snapshotRefused' && problems.push(detail),
+          ...options,
+        });
+        member.node = await finish(opening);
+      },
+    };
+    return member;
+  };
+  const [n1, n2, n3] = [memberOf(0), memberOf(1), memberOf(2)];
+  for (const member of [n1, n2, n3]) await member.start();
+  await pass(8000);
+  expect(n1.node.status().leaderId).toBe('n1');
+  const add = async (count: number) => {
+    for (let done = 0; done < count; done += 1) await finish(n1.node.propose(ADD));
+  };
+  return { n1, n2, n3, problems, pass, finish, add };
+}
+
+/** n3 is down, and lacks more than the log holds. */
+async function beforeTransfer() {
+  const started = await cluster();
+  await started.add(20);
+  await started.pass(100);
+  started.n3.machine.crash();
+  await started.add(5 * MAX_UNSAVED);
+  await started.pass(2000);
+  started.n1.counter.readBytes = 0;
+  return started;
+}
+
+it('a follower that has missed several saves gets the log, even from a restarted leader', async () => {
+  const { n1, n2, n3, pass, add } = await cluster();
+  n3.machine.crash();
+  await add(MAX_UNSAVED);
+  for (const { machine } of [n1, n2]) machine.crash();
+
+  for (const member of [n1, n3]) await member.start();
+  await pass(5000);
+
+  expect(n3.counter).toMatchObject({ count: MAX_UNSAVED, receivedBytes: 0 });
+});
+
+it('a follower with a slow disk has only a window of chunks in memory, and gets each once', async () => {
+  const { n1, n3, pass } = await beforeTransfer();
+  await n3.start();
+  n3.machine.drive.syncTicks = 700;
+
+  let backlogBytes = 0;
+  while (n3.counter.restores === 0) {
+    await pass(10);
+    backlogBytes = Math.max(backlogBytes, n1.counter.readBytes - n3.counter.receivedBytes);
+  }
+
+  expect(backlogBytes).toBeLessThan(6 * MEBIBYTE);
+  expect(n1.counter.readBytes).toBeLessThan(1.2 * FILE_BYTES);
+});
+
+it('a transfer slows the writers down, so that the next save stays within the limit', async () => {
+  const { n1, n3, problems, pass, add } = await beforeTransfer();
+  await n3.start();
+  n3.machine.drive.syncTicks = 80;
+
+  while (n3.counter.restores === 0) await add(1);
+  n3.machine.drive.syncTicks = 0;
+  await pass(2000);
+
+  expect(n1.counter.largestSave).toBeGreaterThan(0.75 * MAX_UNSAVED);
+  expect(n1.counter.largestSave).toBeLessThanOrEqual(MAX_UNSAVED + 1);
+  expect(n3.counter).toMatchObject({ count: n1.counter.count, restores: 1 });
+  expect(problems).toEqual([]);
+});
+
+it('a backup that stands still fails, and no write does', async () => {
+  const { n1, problems, finish, add } = await cluster();
+  const { source } = await finish(n1.node.captureState());
+
+  await add(MAX_UNSAVED / 4);
+  n1.node.trigger({ type: 'CompactionRequested' });
+  await add(1);
+  expect(source.next()).not.toBeNull();
+  await add(MAX_UNSAVED);
+
+  expect(() => source.next()).toThrow(/higher maxUnsavedBytes/);
+  expect(problems).toEqual([expect.stringContaining('A backup has failed')]);
+});
+
+it('a follower that rejects the files of the leader keeps its own, also over a restart', async () => {
+  const { n1, n3, problems, pass } = await beforeTransfer();
+  const file = { ...n3.counter.file };
+  n3.counter.verify = () => Promise.reject(new Error('page 7 is malformed'));
+  await n3.start();
+
+  while (problems.length === 0) await pass(10);
+  n3.machine.crash();
+  await n3.start();
+
+  expect(problems[0]).toContain('page 7 is malformed');
+  expect(n3.counter.file).toEqual(file);
+  n3.counter.verify = () => undefined;
+  await pass(5000);
+  expect(n3.counter.count).toBe(n1.counter.count);
+});
+
+it('a save of several election timeouts causes no election', async () => {
+  const { n1, pass, finish, add } = await cluster();
+  const { currentTerm } = n1.node;
+  const save = n1.counter.save.bind(n1.counter);
+  let endSave = () => {};
+  await add(1);
+  n1.counter.save = (id) => new Promise((resolve) => (endSave = () => resolve(save(id))));
+
+  n1.node.trigger({ type: 'CompactionRequested' });
+  const waiting = n1.node.propose(ADD);
+  await pass(4000);
+  expect(n1.counter.count).toBe(1);
+  endSave();
+  await finish(waiting);
+
+  expect(n1.node.status()).toMatchObject({ currentTerm, leaderId: 'n1' });
+});
+
+it('forceNewCluster keeps the files and the log after them', async () => {
+  const { n1, n2, n3, add } = await cluster();
+  await add(25);
+  for (const { machine } of [n1, n2, n3]) machine.crash();
+
+  await n1.start({ forceNewCluster: true });
+  await add(1);
+
+  expect(n1.counter).toMatchObject({ count: 26, restores: 0 });
+});

@@ -214,7 +214,8 @@ export class SimulatedHost extends SimulatedMachine {
       diskHasRoom: isShort,
       // A process that stands still learns late that a sync has ended.
       slowDisk: drive.syncTicks > 0 || wasHeld(id),
-      damagedPart: drive.thrownAtTick.size > 0 || injected.has(id, 'damage'),
+      // A cut that takes a single batch out of the shared log damages only the groups in that batch.
+      damagedPart: drive.thrownAtTick.size > 0 || injected.has(id, 'damage') || this.isCut,
       // A member that loses a rejection, or cannot store its cluster version, dials with the old one again.
       wrongVersion: wasSilent || [id, peer].some(mayForget),
     };

@@ -11,7 +11,6 @@ const ADVICE =
 
 it.each([
   ['--slow --seed 5015', 'a lock expires while its member receives a snapshot', 'lock', /lost its lock/],
-  ['--tables --seed 9014', 'nothing excuses a refused move', 'answer', /would have no quorum/],
   [
     '--tables --restore --seed 9001',
     'nothing excuses the report of a restored group',

@@ -130,10 +130,10 @@ export class Operator {
   async #lose(host: SimulatedHost): Promise<void> {
     await this.#until(() => this.#recovery.toleratesLossOf(host));
     host.leave();
-    // The others have not noticed the loss yet. They accept this move, and must then cancel it.
+    // A host that has not noticed the loss yet accepts this move, and must then cancel it. Others refuse it.
     const program = this.#anyProgram();
     const table = program?.table;
-    const excuses = { MigrationCancelledError: true };
+    const excuses = { MigrationCancelledError: true, InvalidOptionsError: true };
     if (table != null)
       void program?.call(`move to ${host.id}`, () => table.move('stranded', [host.id]), { excuses });
   }

@@ -12,12 +12,6 @@ const ADVICE =
 it.each([
   ['--slow --seed 5015', 'a lock expires while its member receives a snapshot', 'lock', /lost its lock/],
   [
-    '--tables --restore --seed 9001',
-    'nothing excuses the report of a restored group',
-    'problem',
-    /lost a member/,
-  ],
-  [
     '--slow --seed 9090',
     'votes wait behind a snapshot, so a second election follows',
     'transfer',

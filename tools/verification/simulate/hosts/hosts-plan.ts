@@ -156,6 +156,8 @@ export interface HostsPlan extends BasicPlan {
    * Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it.
    */
   readonly restore?: { readonly backupTick: number; readonly plan: HostsPlan };
+  /** Whether this restored cluster lacks a host that one of the application's groups had. */
+  readonly lacksGroupMember?: boolean;
 }
 
 const MAX_DOWN_TICKS = 25_000;
@@ -314,6 +316,7 @@ function withRestore(seed: number, ticks: number, limits: PlanLimits): HostsPlan
     logLimits,
     joinTick: null,
     isRestored: true,
+    lacksGroupMember: groups.some((group) => !old.groups.includes(group)),
   };
   return { ...old, restore: { backupTick: random.below(old.ticks), plan } };
 }

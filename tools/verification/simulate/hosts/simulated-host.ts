@@ -216,6 +216,8 @@ export class SimulatedHost extends SimulatedMachine {
       slowDisk: drive.syncTicks > 0 || wasHeld(id),
       // A cut that takes a single batch out of the shared log damages only the groups in that batch.
       damagedPart: drive.thrownAtTick.size > 0 || injected.has(id, 'damage') || this.isCut,
+      // The restore reports such a group. A conflict between members names the peer, and is never excused.
+      otherFounders: peer === null && plan.lacksGroupMember === true,
       // A member that loses a rejection, or cannot store its cluster version, dials with the old one again.
       wrongVersion: wasSilent || [id, peer].some(mayForget),
     };

@@ -5,6 +5,7 @@
 
 import { membersOf } from '../../../../generated/vocabulary.ts';
 import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
+import type { Backup } from '../../../../runtime/node/backup/backup-contents.ts';
 import { SHARD_GROUP_PREFIX } from '../../../../runtime/tables/host-tables.ts';
 import type { ShardRecord } from '../../../../runtime/tables/table-record.ts';
 import { isLeader, lastIndexOf } from '../../../../spec/properties/cluster-view.ts';
@@ -20,13 +21,16 @@ export class DesiredState {
   readonly #dependencies: HostDependencies;
   readonly #recovery: Recovery;
   readonly #operator: Operator;
+  /** The backup from which this cluster has started, if any. */
+  readonly #backup: Backup | null;
   #lastIndex = 0;
   #changedAtTick = 0;
 
-  constructor(dependencies: HostDependencies, recovery: Recovery, operator: Operator) {
+  constructor(dependencies: HostDependencies, recovery: Recovery, operator: Operator, backup: Backup | null) {
     this.#dependencies = dependencies;
     this.#recovery = recovery;
     this.#operator = operator;
+    this.#backup = backup;
   }
 
   /** Describes what is still outstanding, or returns null. Call it repeatedly. */
@@ -37,7 +41,9 @@ export class DesiredState {
     return (
       this.#missingQuiet(leader) ??
       this.#missingVoters(leader) ??
-      this.#missingReplicas(shards) ??
+      [...this.#recovery.latestRecords]
+        .map(([name, { parts }]) => this.#missingReplicas(name, parts))
+        .find(Boolean) ??
       this.#missingBalance(shards)
     );
   }
@@ -64,8 +70,10 @@ export class DesiredState {
     return member === undefined ? null : `${member} was removed, but is still a member of the directory.`;
   }
 
-  #missingReplicas(shards: readonly ShardRecord[]): string | null {
-    const copies = Math.min(this.#operator.copies, this.#present.length);
+  #missingReplicas(table: string, shards: readonly ShardRecord[]): string | null {
+    // A restored table keeps what the operator of the old cluster had configured at the time of the backup.
+    const restored = this.#backup?.tables.find(({ header }) => header.name === table);
+    const copies = Math.min(restored?.header.copies ?? this.#operator.copies, this.#present.length);
     for (const { id, members } of shards) {
       const replicas = this.#dependencies.groups.byName.get(`${SHARD_GROUP_PREFIX}${id}`)?.replicas ?? [];
       const running = replicas.filter(({ running }) => running).map((replica) => replica.id);

@@ -128,7 +128,12 @@ class HostsRun {
     owners.onStep = () => this.#faults.onMigrationStep();
     this.#recovery = new Recovery(dependencies);
     this.#operator = new Operator(dependencies, this.#recovery, client);
-    this.#desired = new DesiredState(dependencies, this.#recovery, this.#operator);
+    this.#desired = new DesiredState(
+      dependencies,
+      this.#recovery,
+      this.#operator,
+      restored?.check.backup ?? null,
+    );
     this.#groupClients = new GroupClients(workload);
     this.#tableClients = plan.table && new TableClients(workload, plan.table, owners);
     this.#sharedClients = new SharedClients(workload, client);

@@ -65,7 +65,7 @@ export class Recovery {
     for (const { id, program } of this.#present) {
       const [call] = program?.openCalls ?? [];
       if (call !== undefined) return `${id} still has a pending call: ${call}.`;
-      for (const [name, { version }] of this.#latestRecords)
+      for (const [name, { version }] of this.latestRecords)
         if (program?.records.get(name)?.version !== version) return `${id} has a stale record of ${name}.`;
     }
     const [migration] = this.records.flatMap(({ underWay }) => underWay);
@@ -135,10 +135,10 @@ export class Recovery {
 
   /** The latest record of each table that any host has seen. */
   get records(): readonly TableRecord[] {
-    return [...this.#latestRecords.values()];
+    return [...this.latestRecords.values()];
   }
 
-  get #latestRecords(): ReadonlyMap<string, TableRecord> {
+  get latestRecords(): ReadonlyMap<string, TableRecord> {
     const all = this.#dependencies.hosts.flatMap(({ program }) => [...(program?.records ?? [])]);
     return new Map(all.sort(([, one], [, other]) => one.version - other.version));
   }

@@ -150,6 +150,7 @@ export class Operator {
       // The drop may find this split in any of its steps.
       table.split('key').catch(() => undefined);
     });
+    world.injected.add(this.#client.id, 'drop');
     await this.#repeat('drop a table', ({ host }) => dropTable(host, SCRATCH));
     await this.#repeat('create it again', async (program) => {
       if ((await (await open(program)).get('key')) !== undefined)

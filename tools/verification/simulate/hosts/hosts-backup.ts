@@ -70,10 +70,17 @@ export class HostsBackup {
 
   #backUp(program: HostProgram): Promise<unknown> {
     this.#scanRestored ??= this.#clients?.beginBackup();
-    return program.call('back up', async () => {
+    const excuses = {
+      // A getter, because the operator may drop a table after the backup has begun.
+      get TableDroppedError() {
+        return program.world.injected.has(null, 'drop');
+      },
+    };
+    const backUp = async () => {
       await program.sharedNode();
       await this.check.backUp(program.member);
-    });
+    };
+    return program.call('back up', backUp, { excuses });
   }
 
   async #compare(program: HostProgram): Promise<void> {

@@ -199,7 +199,9 @@ export class TableClients {
    */
   async #writeOverlapping({ program, table, random }: Caller): Promise<void> {
     const register = random.pick(this.#overlapped);
-    const store = this.#storeOf(program, table);
+    // A blocked process may start its calls in another order. The order in which the table gets them counts.
+    const called: Label[] = [];
+    const store = this.#storeOf(program, table, (label) => called.push(label));
     const labels: Label[] = [];
     const change: Store['change'] = (made) => {
       labels.push(made.label);
@@ -211,7 +213,7 @@ export class TableClients {
       await program.sleep(random.between(1, 20));
     }
     const outcomes = await Promise.all(writes);
-    const acknowledged = labels.filter((_, at) => outcomes[at]?.kind === 'ok');
+    const acknowledged = called.filter((label) => outcomes[labels.indexOf(label)]?.kind === 'ok');
     const found = await store.read(register.name);
     if (found.kind !== 'ok' || !acknowledged.slice(0, -1).includes(found.answer)) return;
     const seen = `${register.name} is ${found.answer} after the writes ${acknowledged.join(', ')}.`;
@@ -223,7 +225,7 @@ export class TableClients {
   }
 
   /** Create it right before the call, because it notices whether a scan was interrupted from now on. */
-  #storeOf(program: HostProgram, table: Table<string>): Store {
+  #storeOf(program: HostProgram, table: Table<string>, onChange?: (label: Label) => void): Store {
     const { interruptions } = this.#owners;
     const scan = async (range: KeyRange) => {
       const entries = await scanTable(table, range);
@@ -241,7 +243,11 @@ export class TableClients {
         const changes = tableChangesOf(change, 'all');
         const description = `change ${changes.length} keys like ${JSON.stringify(key.slice(0, 50))} to ${change.label}`;
         const fit = fitOf(changes, this.#history.byKey.get(key));
-        return program.call(description, () => changeTable(table, changes), { fit }).then(outcomeOf);
+        const make = () => {
+          onChange?.(change.label);
+          return changeTable(table, changes);
+        };
+        return program.call(description, make, { fit }).then(outcomeOf);
       },
     };
   }

@@ -104,8 +104,8 @@ class GuardedFiles implements MachineFiles {
   directory: string | null = null;
   isKept = false;
   readonly #machine: DiskMachine;
-  /** The latest restore. */
-  #sink: DiskSink | undefined;
+  /** That of the latest restore. */
+  #verify: () => void | Promise<void> = ignore;
   #verification: Promise<void> | null = null;
 
   constructor(machine: DiskMachine, maxUnsavedBytes: number) {
@@ -132,7 +132,7 @@ class GuardedFiles implements MachineFiles {
   }
 
   async verify(): Promise<void> {
-    this.#verification = Promise.resolve(this.#sink?.verify?.());
+    this.#verification = Promise.resolve(this.#verify());
     await this.#verification.finally(() => {
       this.#verification = null;
     });
@@ -142,7 +142,7 @@ class GuardedFiles implements MachineFiles {
     // Nothing depends on it: the next start sees the same as after a crash.
     await this.#wait('close', () => this.#machine.close()).catch(ignore);
     this.directory = null;
-    this.#sink = undefined;
+    this.#verify = ignore;
   }
 
   /** Empty, because the storage supplies the machine's part. */
@@ -159,13 +159,16 @@ class GuardedFiles implements MachineFiles {
     }
     const sink = this.#machine.restore();
     const abandon = () => quietly(() => sink.abandon());
-    this.#sink = sink;
+    this.#verify = () => sink.verify?.();
     return {
       write: (chunk) => sink.write(chunk),
       finish: () => sink.finish(),
-      // The node may stop while `verify` still uses the files.
-      abandon: () =>
-        this.#verification === null ? abandon() : void this.#verification.then(abandon, abandon),
+      abandon: () => {
+        // The node may stop just before `verify`, or while that still uses the files.
+        this.#verify = () => Promise.reject(new Error('the restore was abandoned'));
+        if (this.#verification === null) abandon();
+        else this.#verification.then(abandon, abandon);
+      },
     };
   }
 

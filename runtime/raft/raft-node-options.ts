@@ -266,13 +266,13 @@ function hasSnapshots(machine: unknown): boolean {
 
 /** The log of a state machine without snapshots is never compacted. */
 function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions): CompactionLimits {
-  const limits = withDefaults(defaultCompactionLimits, compactionLimits);
+  const never = { maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
   const files = filesOf(stateMachine);
+  const limits = withDefaults({ ...defaultCompactionLimits, ...(files && never) }, compactionLimits);
   // The log of two usual saves. For a lagging follower, the leader keeps more than a transfer leaves unsaved.
   if (files !== undefined && compactionLimits?.keptEntries == null)
     return { ...limits, keptEntries: 0, keptBytes: Math.ceil(files.maxUnsavedBytes / 4) };
-  if (hasSnapshots(stateMachine)) return limits;
-  return { ...limits, maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
+  return hasSnapshots(stateMachine) ? limits : { ...limits, ...never };
 }
 
 /** A program that sets its own limits gets snapshots at those limits only. On disk, SaveSchedule decides. */

@@ -24,7 +24,14 @@ const BYTES_PER_MS = 64 * 1024;
 /** A reader that delays a command for this long loses its files, well before requests time out. */
 const MAX_DELAY_MS = 2000;
 const RETRY_MS = 1000;
+const POLL_MS = 20;
 const CHUNK_BYTES = 256 * 1024;
+
+/** It waits for a snapshot that covers `index`, and then reads that. */
+interface Backup {
+  readonly index: number;
+  offset: number;
+}
 
 interface SaveScheduleDependencies {
   readonly server: ServerState;
@@ -37,14 +44,11 @@ interface SaveScheduleDependencies {
 
 export class SaveSchedule {
   readonly #dependencies: SaveScheduleDependencies;
-  /** The backups that read the latest snapshot. */
-  readonly #backups = new Set<{ offset: number }>();
+  readonly #backups = new Set<Backup>();
   /** The entries after the snapshot and up to `index` have `bytes`. `replayMs` is that of the snapshot. */
   #unsaved = { snapshotIndex: 0, index: 0, bytes: 0, replayMs: 0 };
   /** The last entry that was waiting when commands were held back for a reader, until it is applied. */
   #delayed: { readonly index: number; readonly sinceMs: number } | null = null;
-  /** A backup waits for a save that covers this entry. */
-  #wantedIndex = 0;
   /** A save that fails, as on a full disk, is not repeated before this time. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
 
@@ -53,7 +57,7 @@ export class SaveSchedule {
   }
 
   get isPinned(): boolean {
-    return this.#backups.size > 0;
+    return this.#backups.size > 0 && [...this.#backups].some((backup) => this.#isCovered(backup));
   }
 
   /** The machine is saved at the end of a snapshot, and must still have the state of its index then. */
@@ -66,7 +70,7 @@ export class SaveSchedule {
     const { server, settings, onEvent } = this.#dependencies;
     const isFull = server.snapshot !== null && settings.storage.thinBytes === undefined;
     // A full snapshot doubles the space, and each start would restore it again.
-    const isDue = this.#unsavedShare() >= DUE_SHARE || isFull || this.#wantedIndex > snapshotIndex(server);
+    const isDue = this.#unsavedShare() >= DUE_SHARE || isFull || this.#backups.size > 0;
     if (!isDue || !snapshotIsPossible(server) || settings.clock.nowMs() < this.#retryAtMs) return;
     if (this.#hasReaders()) {
       if (this.#delayMs() < MAX_DELAY_MS) return;
@@ -76,20 +80,33 @@ export class SaveSchedule {
     onEvent({ type: 'CompactionRequested' });
   }
 
-  /** Opens the saved state for a backup, if it covers `index`. Otherwise asks for a save, and returns null. */
-  pin(index: number) {
-    const { server, snapshots, settings } = this.#dependencies;
-    this.#wantedIndex = Math.max(this.#wantedIndex, index);
-    this.observe();
-    const { snapshot, takingSnapshot } = server;
-    if (takingSnapshot !== null) return null;
-    if (settings.clock.nowMs() < this.#retryAtMs)
-      throw new SnapshotRefusedError(
-        `Cannot back up ${settings.id}: it has failed to save its state machine. Check its disk, or use ` +
-          'another member.',
-      );
-    if (snapshot === null || snapshot.lastIncludedIndex < index) return null;
-    const backup = { offset: 0 };
+  /** Saves all that is applied, and opens the saved state for a backup. `throwIfEnded` can end the wait. */
+  async pin(throwIfEnded: () => void) {
+    const { server, settings } = this.#dependencies;
+    // Registered before the save, because under load the next one would begin in the same step as it ends.
+    const backup = { index: server.lastApplied, offset: 0 };
+    this.#backups.add(backup);
+    try {
+      this.observe();
+      while (server.takingSnapshot !== null || !this.#isCovered(backup)) {
+        if (server.takingSnapshot === null && settings.clock.nowMs() < this.#retryAtMs)
+          throw new SnapshotRefusedError(
+            `Cannot back up ${settings.id}: it has failed to save its state machine. Check its disk, or use ` +
+              'another member.',
+          );
+        await new Promise<void>((next) => settings.clock.startTimer(POLL_MS, next));
+        throwIfEnded();
+      }
+    } catch (cause) {
+      this.#backups.delete(backup);
+      throw cause;
+    }
+    return this.#open(backup);
+  }
+
+  #open(backup: Backup) {
+    const { server, snapshots } = this.#dependencies;
+    const snapshot = defined(server.snapshot);
     const next = () => {
       if (backup.offset === snapshot.bytes) return null;
       const chunk = snapshots.read(snapshot, backup.offset, CHUNK_BYTES);
@@ -101,8 +118,11 @@ export class SaveSchedule {
       backup.offset += chunk.length;
       return chunk;
     };
-    this.#backups.add(backup);
     return { snapshot, source: { next, close: () => void this.#backups.delete(backup) } };
+  }
+
+  #isCovered({ index }: Backup): boolean {
+    return index <= snapshotIndex(this.#dependencies.server);
   }
 
   #unsavedShare(): number {
@@ -122,14 +142,13 @@ export class SaveSchedule {
 
   #hasReaders(): boolean {
     const { server, settings } = this.#dependencies;
-    if (this.isPinned || !noFollowerReceivesSnapshot(server)) return true;
-    // The core loses its patience after half a second. A save is nearly always due then, and would waste all.
-    return [...server.followers.values()].some(
-      ({ id, snapshotOffset, nextOffset }) =>
-        snapshotOffset > 0 &&
-        nextOffset < defined(server.snapshot).bytes &&
-        settings.transport.isReachable(id),
-    );
+    if (this.isPinned) return true;
+    const isSending = !noFollowerReceivesSnapshot(server);
+    return [...server.followers.values()].some(({ id, snapshotIndex: sent, snapshotOffset, nextOffset }) => {
+      if (sent === 0 || !settings.transport.isReachable(id)) return false;
+      // The core loses its patience after half a second. A save is nearly always due, and would waste all.
+      return isSending || (snapshotOffset > 0 && nextOffset < defined(server.snapshot).bytes);
+    });
   }
 
   /** Half of the limit is free. The other half follows the progress of the foremost reader. */
@@ -156,7 +175,7 @@ export class SaveSchedule {
     const detail =
       `${what}, because the state machine had to be saved before its files were read to the end. If this ` +
       'recurs, write less meanwhile, or raise maxUnsavedBytes of onDisk().';
-    this.#backups.clear();
+    for (const backup of this.#backups) if (this.#isCovered(backup)) this.#backups.delete(backup);
     this.#dependencies.settings.onProblem({ kind: 'snapshotRefused', peer: null, detail });
   }
 }

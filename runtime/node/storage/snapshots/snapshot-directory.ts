@@ -24,6 +24,8 @@ import {
 } from './snapshot-writer.ts';
 
 const MACHINE_DIRECTORY = 'machine';
+/** An empty file. Until it exists, a saved state in that directory is not this node's. */
+const CLAIM_FILE = 'machine.claimed';
 
 /** Checks and reports failures of the storage. */
 type StorageHealth = Pick<SnapshotOwner, 'throwIfUnusable' | 'fail'>;
@@ -92,13 +94,17 @@ export class SnapshotDirectory {
         `Cannot open the state machine in ${path}: it is open in ${machine.directory}. Give each node its own.`,
       );
     files.makeDirectory(path);
-    files.flushDirectorySync(directory);
     this.#machine = machine;
     const saveId = await machine.open(path);
     this.#completeSave(saveId);
     this.open();
-    const expectedId = this.#current === null ? 0 : this.#current.saveId;
-    if (expectedId !== undefined && saveId !== expectedId) throw wrongFiles(path, this.metadata, saveId);
+    const isClaimed = files.list(directory).includes(CLAIM_FILE);
+    // A restore leaves the id of another server in the files. They are this node's all the same.
+    const mayBeRestored = isClaimed && this.#current !== null && this.thinBytes === undefined;
+    if (!mayBeRestored && saveId !== (this.#current?.saveId ?? 0))
+      throw wrongFiles(path, this.thinBytes === undefined ? null : this.metadata, saveId);
+    if (!isClaimed) files.close(files.open(join(directory, CLAIM_FILE), 'create'));
+    files.flushDirectorySync(directory);
     this.#measureSavedState();
   }
 
@@ -110,7 +116,6 @@ export class SnapshotDirectory {
     const reader = SnapshotReader.open(files, path);
     reader.close();
     files.rename(path, join(directory, snapshotName(reader.metadata)));
-    files.flushDirectorySync(directory);
   }
 
   #measureSavedState(): void {
@@ -233,7 +238,7 @@ export class SnapshotDirectory {
 function wrongFiles(path: string, snapshot: SnapshotMetadata | null, saveId: number): DamagedStorageError {
   const expected =
     snapshot === null
-      ? 'no saved state, because this node has no snapshot'
+      ? 'no saved state, because this node has saved none'
       : `what the state machine has saved at entry ${snapshot.lastIncludedIndex}`;
   const actual = saveId === 0 ? 'no saved state' : 'the files of another save, or of another node';
   const advice =

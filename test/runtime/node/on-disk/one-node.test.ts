@@ -14,6 +14,7 @@ import {
 } from '../../../../runtime/entry-points/node.ts';
 import { testCluster } from '../../../../runtime/entry-points/testing.ts';
 import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
+import { filesOf } from '../../../../runtime/raft/disk-machine.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { ADD, countIn, SavedCounter } from './saved-counter.ts';
 
@@ -66,7 +67,7 @@ it('files that are missing, stale or of another node are refused, and nothing is
 
   for (const wrong of [undefined, stale, other.file])
     await expect(open(dataDir, new SavedCounter(wrong))).rejects.toThrow(/Put the right files back/);
-  await expect(open(newDirectory(), new SavedCounter(file))).rejects.toThrow(/this node has no snapshot/);
+  await expect(open(newDirectory(), new SavedCounter(file))).rejects.toThrow(/this node has saved none/);
   await expect(openNode({ dataDir, stateMachine: inMemory() })).rejects.toThrow(/is on disk/);
 
   expect(readdirSync(dataDir)).toEqual(expect.arrayContaining(names));
@@ -116,6 +117,7 @@ it('a machine in memory moves to disk through its snapshot, which is restored on
   await addSaveAdd(old);
   while (old.status().snapshotIndex === 0) await openMap(old, 'notes').set('tea', 'green');
   await old.close();
+  await expect(open(dataDir, new SavedCounter({ id: 7, count: 7 }))).rejects.toThrow(/move these files away/);
 
   for (const count of [3, 4]) {
     await using node = await open(dataDir, counter);
@@ -145,4 +147,13 @@ it('a second node, a host, a test cluster and a wrapper are refused by name', as
   await expect(openNode({ dataDir: newDirectory(), stateMachine })).rejects.toThrow(/Give each node its own/);
   await expect(host.openGroup('orders', { stateMachine })).rejects.toThrow(/onDisk\(\) in a group of a host/);
   await expect(testCluster({ stateMachine: () => stateMachine })).rejects.toThrow(/in a test cluster/);
+});
+
+it('a restore that a stop has abandoned never counts as verified', async () => {
+  const machine = onDisk(new SavedCounter());
+  await filesOf(machine)?.open(newDirectory());
+
+  machine.restore?.().abandon();
+
+  await expect(filesOf(machine)?.verify()).rejects.toThrow(/abandoned/);
 });

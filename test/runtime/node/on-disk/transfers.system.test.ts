@@ -60,7 +60,7 @@ async function cluster() {
   const add = async (count: number) => {
     for (let done = 0; done < count; done += 1) await finish(n1.node.propose(ADD));
   };
-  return { n1, n2, n3, problems, pass, finish, add };
+  return { n1, n2, n3, timeline: world.timeline, problems, pass, finish, add };
 }
 
 /** n3 is down, and lacks more than the log holds. */
@@ -175,4 +175,27 @@ it('forceNewCluster keeps the files and the log after them', async () => {
   await add(1);
 
   expect(n1.counter).toMatchObject({ count: 26, restores: 0 });
+});
+
+it('a backup begins although each save makes the next one due', async () => {
+  const { n1, timeline, pass } = await cluster();
+  const save = n1.counter.save.bind(n1.counter);
+  n1.counter.save = (id) => new Promise((done) => timeline.after(200, null, () => done(save(id))));
+  let hasBegun = false;
+
+  for (let round = 0; round < 150 && !hasBegun; round += 1) {
+    void n1.node.propose(ADD);
+    if (round === 50) void n1.node.captureState().then(() => (hasBegun = true));
+    await pass(10);
+  }
+
+  expect(hasBegun).toBe(true);
+});
+
+it('a follower that is down delays no save', async () => {
+  const { n1, add } = await beforeTransfer();
+
+  await add(MAX_UNSAVED);
+
+  expect(n1.counter.largestSave).toBeLessThanOrEqual(MAX_UNSAVED / 8 + 1);
 });

@@ -106,3 +106,17 @@ it('the example of a durable actor charges once, survives SIGKILL, and ends when
 
   expect(printed.match(/^charge 500 key \w{32}$/gm)).toHaveLength(1);
 });
+
+it('the bank on SQLite rolls back a refused transfer, and finds its data in a second run', async () => {
+  const port = await freePortRun(3);
+  const cwd = join(folder, 'docs/library');
+  const code = readFileSync(join(cwd, 'bank-cluster.js'), 'utf8');
+  const withFreePorts = code.replaceAll(/:238(\d)/g, (_, member) => `:${port + Number(member) - 1}`);
+  writeFileSync(join(cwd, 'free-bank.js'), withFreePorts);
+  const run = () => new TestProcess([process.execPath, 'free-bank.js'], { cwd }).succeeded();
+
+  expect([await run(), await run()]).toEqual([
+    "CHECK constraint failed: balance >= 0\n{ name: 'Bob', balance: 30 }\n",
+    "CHECK constraint failed: balance >= 0\n{ name: 'Bob', balance: 60 }\n",
+  ]);
+});

@@ -1,0 +1,138 @@
+/** The SQLite machine of docs/library/on-disk.md keeps the contract of that page. */
+
+import { cpSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { extractSqliteExample } from '../../../tools/bench/extract-sqlite-example.ts';
+import { importSqliteExample, type Sql } from '../../../tools/bench/sqlite-example.ts';
+import { newDirectory } from '../../setup/new-directory.ts';
+
+const example = newDirectory(afterAll);
+extractSqliteExample(example);
+const { bank, sqliteMachine, encode, decode } = await importSqliteExample(example);
+const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite');
+const run = (sql: Sql, text: string) => sql(text);
+
+async function open(directory = newDirectory()) {
+  const machine = sqliteMachine({ ...bank, commands: { ...bank.commands, run }, queries: { run } });
+  onTestFinished(() => machine.close());
+  const id = await machine.open(directory);
+  const apply = (...request: unknown[]) => decode(machine.apply(encode(request)));
+  const query = (text = 'SELECT name FROM accounts') => decode(machine.query(encode(['run', text]))).value;
+  const saved = () => {
+    const bytes = Buffer.alloc(machine.size());
+    machine.read(0, bytes);
+    return bytes;
+  };
+  return { machine, directory, id, apply, query, saved };
+}
+
+async function savedWith(name: string) {
+  const opened = await open();
+  opened.apply('openAccount', name, 1);
+  await opened.machine.save(2 ** 48);
+  return opened;
+}
+
+it('unsaved commands change no saved byte, and are gone after a close', async () => {
+  const { machine, directory, apply, query, saved } = await savedWith('Ann');
+  const before = saved();
+
+  apply('openAccount', 'larger than the cache'.repeat(200_000), 1);
+  const after = saved();
+  await machine.close();
+
+  expect(after.equals(before)).toBe(true);
+  expect(await machine.open(directory)).toBe(2 ** 48);
+  expect(query()).toEqual([{ name: 'Ann' }]);
+});
+
+it('a start completes a save that was interrupted after its commit', async () => {
+  const { machine, directory, apply } = await savedWith('Ann');
+  const crashed = newDirectory();
+  apply('openAccount', 'Barbara', 1);
+  const saving = machine.save(7);
+  cpSync(directory, crashed, { recursive: true });
+  await saving;
+  expect(readFileSync(join(crashed, 'state.sqlite')).includes('Barbara')).toBe(false);
+
+  const { id, saved } = await open(crashed);
+
+  expect(id).toBe(7);
+  expect(saved().includes('Barbara')).toBe(true);
+});
+
+it('queries run throughout a save', async () => {
+  const { machine, apply, query } = await open();
+  apply('openAccount', 'Ann', 1);
+
+  const saving = Promise.resolve(machine.save(1)).then(() => true);
+
+  do expect(query()).toEqual([{ name: 'Ann' }]);
+  while (!(await Promise.race([saving, new Promise(setImmediate)])));
+});
+
+it('a database with data but no save id is refused, and is not changed', async () => {
+  const directory = newDirectory();
+  const path = join(directory, 'state.sqlite');
+  const foreign = new DatabaseSync(path);
+  foreign.exec('CREATE TABLE other AS SELECT 1');
+  foreign.close();
+  const before = readFileSync(path);
+
+  await expect(open(directory)).rejects.toThrow('no save id');
+
+  expect(readFileSync(path).equals(before)).toBe(true);
+});
+
+it.each<[string, (bytes: Buffer) => Buffer]>([
+  ['is empty', (bytes) => bytes.subarray(0, 0)],
+  ['has one byte', () => Buffer.alloc(1)],
+  ['lacks its last byte', (bytes) => bytes.subarray(0, -1)],
+  ['has a damaged page', (bytes) => bytes.fill(255, bytes.length - 4096)],
+])('a received file that %s is refused', async (_, damage) => {
+  const { machine, query } = await savedWith('Ann');
+  const sink = machine.restore();
+
+  sink.write(damage((await savedWith('Bob')).saved()));
+
+  await expect(sink.verify?.()).rejects.toThrow(/incomplete|damaged|malformed/);
+  expect(query()).toEqual([{ name: 'Ann' }]);
+});
+
+it.each([
+  [['toString']],
+  [['openAccount']],
+  [['openAccount', 'Bob', {}]],
+  [['openAccount', 'Ann', 1]],
+  [['transfer', 'Ann', 'nobody', 1, '']],
+])('the invalid command %j has an error as its result', async (request) => {
+  const { apply } = await savedWith('Ann');
+
+  expect(apply(...request)).toEqual({ error: expect.any(String) });
+});
+
+it('a full database throws, which stops the server', async () => {
+  const { apply } = await open();
+
+  apply('run', 'PRAGMA max_page_count = 10');
+
+  expect(() => apply('openAccount', 'x'.repeat(100_000), 1)).toThrow('full');
+});
+
+it('a query cannot write', async () => {
+  const { query } = await savedWith('Ann');
+
+  expect(() => query('DELETE FROM accounts')).toThrow('readonly');
+});
+
+it('nothing is applied, read or saved once the transaction is lost', async () => {
+  const { machine, apply, query } = await savedWith('Ann');
+
+  query('ROLLBACK');
+
+  expect(() => apply('openAccount', 'Bob', 1)).toThrow('has ended');
+  expect(() => query()).toThrow('has ended');
+  await expect(machine.save(1)).rejects.toThrow('has ended');
+});

@@ -9,6 +9,7 @@ const defaultCounts = {
   etcd: 3,
   groups: 1000,
   machines: 5,
+  'on-disk': 2000,
   compare: 5,
 } as const;
 
@@ -41,6 +42,7 @@ export function benchCommand(): Command {
     .option('--redis <folder>', 'for --machines: a folder in which ioredis is installed')
     .option('--machines', 'typed commands from a client, also beside Redis, in N rounds (5)')
     .option('--against <commit>', 'for --machines: also measure this commit, in turns')
+    .option('--on-disk', 'a state machine on SQLite with N MB (2000): rows, restarts, joins and pauses')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
 }
@@ -50,7 +52,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
   command.parse(words, { from: 'user' });
   const flags = command.opts<Readonly<Record<string, boolean | string>>>();
   const { quick = false, json = false, compare = null } = flags;
-  const names = (Object.keys(defaultCounts) as SingleBenchmark[]).filter((name) => flags[name] !== undefined);
+  const isGiven = (name: string) => flags[new Option(`--${name}`).attributeName()] !== undefined;
+  const names = (Object.keys(defaultCounts) as SingleBenchmark[]).filter(isGiven);
   const name = oneOf(names);
   const [count] = command.args;
   if (name === undefined && count !== undefined)

@@ -11,6 +11,7 @@ import { benchGroups, linesOfGroups } from './groups-bench.ts';
 import type { LoadFigures } from './load.ts';
 import { blockedMs, type LongestBlock } from './loop-monitor.ts';
 import { reportMachines } from './machines-bench.ts';
+import { reportOnDisk } from './on-disk-bench.ts';
 
 const EXIT_INTERRUPTED = 130;
 const number = new Intl.NumberFormat('en-US');
@@ -60,6 +61,7 @@ const reports: Readonly<
   compare: reportComparison,
   groups: reportGroups,
   machines: reportMachines,
+  'on-disk': reportOnDisk,
 };
 
 async function reportAll(isQuick: boolean): Promise<Report> {

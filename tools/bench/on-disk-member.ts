@@ -1,0 +1,140 @@
+/** A member in `npm run bench -- --on-disk`. It runs the manual's SQLite machine, and the writers. */
+
+import { mkdirSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { defined } from '../../runtime/base/assert.ts';
+import { onDisk, openSession, SessionMachine, type StateMachine } from '../../runtime/entry-points/node.ts';
+import { openNode, trafficWithPeer } from '../../runtime/node/open/open-node.ts';
+import { serve, workerOptions } from '../verification/torture/worker-side.ts';
+import { importSqliteExample, type Sql } from './sqlite-example.ts';
+import type { MemberOptions } from './with-servers.ts';
+
+export interface OnDiskMemberOptions extends MemberOptions {
+  /** The folder of `extractSqliteExample`. */
+  readonly example: string;
+  readonly isBaseline?: boolean;
+  readonly joinExisting?: boolean;
+}
+
+interface Load {
+  /** Default: until `stopWriting`. */
+  readonly rows?: number;
+  readonly untilSave?: boolean;
+  /** Overwrites this many of the first rows, in a cycle. Default: appends. */
+  readonly hotRows?: number;
+  readonly rowsPerSecond?: number;
+}
+
+const WRITERS = 16;
+const ROWS_PER_COMMAND = 20;
+const CHUNK_BYTES = 256 * 1024;
+const POLL_MS = 50;
+
+const { example, isBaseline, ...options } = workerOptions<OnDiskMemberOptions>();
+const { sqliteMachine, encode, decode } = await importSqliteExample(example);
+
+/** The machine's connection, for the baseline. */
+let connection: Sql | undefined;
+const machine = sqliteMachine({
+  schema: 'CREATE TABLE items (id INTEGER PRIMARY KEY, body TEXT NOT NULL) STRICT',
+  commands: {
+    put(sql, firstId: number | null, ...bodies: string[]) {
+      connection = sql;
+      for (const [at, body] of bodies.entries())
+        sql('REPLACE INTO items VALUES (?, ?)', firstId === null ? null : firstId + at, body);
+    },
+  },
+  queries: {
+    size: (sql) => sql('SELECT page_count * page_size AS bytes FROM pragma_page_count, pragma_page_size')[0],
+  },
+});
+
+/** The same database with the cheapest snapshots: it never syncs, and the node reads its file in place. */
+async function baseline(): Promise<StateMachine> {
+  const directory = `${options.dataDir}-database`;
+  mkdirSync(directory);
+  await machine.open(directory);
+  const snapshot = () => {
+    for (const text of ['COMMIT', 'PRAGMA wal_checkpoint(TRUNCATE)', 'BEGIN']) defined(connection)(text);
+    const buffer = new Uint8Array(CHUNK_BYTES);
+    const size = machine.size();
+    let offset = 0;
+    const next = () => {
+      if (offset === size) return null;
+      // The node copies each chunk of its own snapshots at once.
+      const chunk = buffer.subarray(0, size - offset);
+      machine.read(offset, chunk);
+      offset += chunk.length;
+      return chunk;
+    };
+    return { next, close: () => undefined };
+  };
+  return { apply: machine.apply, query: machine.query, restore: machine.restore, snapshot };
+}
+
+const stateMachine = new SessionMachine(isBaseline ? await baseline() : onDisk(machine));
+const node = await openNode({ ...options, clusterToken: 'bench', stateMachine });
+let isWriting = false;
+
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+async function write({ rows = Infinity, rowsPerSecond = Infinity, untilSave, hotRows }: Load) {
+  isWriting = true;
+  const session = await openSession(node);
+  const before = { ...node.status(), nowMs: performance.now() };
+  const isSaved = () => untilSave && node.status().snapshotIndex > before.lastApplied;
+  let written = 0;
+  let acknowledgedMs = before.nowMs;
+  let longestPauseMs = 0;
+  const runWriter = async () => {
+    while (isWriting && written < rows && !isSaved()) {
+      const firstId = hotRows === undefined ? null : 1 + (written % hotRows);
+      written += ROWS_PER_COMMAND;
+      const earlyMs = before.nowMs + (1000 * written) / rowsPerSecond - performance.now();
+      if (earlyMs > 0) await pause(earlyMs);
+      // SQLite would skip a write that changes nothing.
+      const bodies = Array(ROWS_PER_COMMAND).fill(String(Math.random()).padEnd(1000, 'x'));
+      const { error } = decode(await session.propose(encode(['put', firstId, ...bodies])));
+      if (error !== undefined) throw new Error(error);
+      longestPauseMs = Math.max(longestPauseMs, performance.now() - acknowledgedMs);
+      acknowledgedMs = performance.now();
+    }
+  };
+  await Promise.all(Array.from({ length: WRITERS }, runWriter));
+  await session.close();
+  const seconds = (acknowledgedMs - before.nowMs) / 1000;
+  const elections = node.status().currentTerm - before.currentTerm;
+  return { seconds, rowsPerSecond: written / seconds, longestPauseMs, elections };
+}
+
+const calls = {
+  write,
+  cpuMs,
+  stopWriting() {
+    isWriting = false;
+  },
+  /** A linearizable read. */
+  dataBytes: async () => (decode(await node.read(encode(['size']))).value as { bytes: number }).bytes,
+  async add(id: string, address: string) {
+    await node.reconfigure([{ kind: 'addFutureVoter', id, address }]);
+  },
+  isLeader: () => node.status().leaderId === node.id,
+  /** Waits until this member votes, and has applied its log. */
+  async joined() {
+    const isVoter = () => {
+      const { voters, oldVoters } = node.status().committedConfiguration;
+      return voters.includes(node.id) && !oldVoters?.length;
+    };
+    while (!isVoter() || !node.isReady()) await pause(POLL_MS);
+  },
+  usage() {
+    const received = Object.keys(options.peers).map((id) => trafficWithPeer(node, id)?.receivedBytes ?? 0);
+    const receivedBytes = received.reduce((sum, bytes) => sum + bytes);
+    return { receivedBytes, peakRssBytes: 1024 * process.resourceUsage().maxRSS };
+  },
+};
+export type OnDiskCalls = typeof calls;
+serve(calls);

@@ -3,7 +3,15 @@
  */
 
 /** The flag of `npm run simulate` that a bug needs. `cluster` is the default, which has no flag. */
-export type SimulatorMode = 'cluster' | 'tables' | 'deploys' | 'restore' | 'histories' | 'slow' | 'actors';
+export type SimulatorMode =
+  | 'cluster'
+  | 'tables'
+  | 'deploys'
+  | 'restore'
+  | 'histories'
+  | 'slow'
+  | 'actors'
+  | 'on-disk';
 
 export interface Simulation {
   readonly mode: SimulatorMode;

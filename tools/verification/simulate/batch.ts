@@ -72,7 +72,7 @@ type TaskSettings = Pick<Settings, 'ticks' | 'limits'> & Partial<Pick<Settings, 
  */
 async function prepared({ seed, injectedBug }: Task, settings: TaskSettings, trace: TraceSink) {
   const { ticks, limits, tracedGroup = null } = settings;
-  if (limits.hosts === undefined && !limits.deploys && !limits.histories && !limits.slow) {
+  if (limits.hosts === undefined && !limits.deploys && !limits.histories && !limits.slow && !limits.onDisk) {
     const run = await simulatorWith(injectedBug);
     return () => run(drawPlan(seed, ticks, limits), { trace });
   }

@@ -17,9 +17,9 @@ interface BugDetection {
 
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
-  const { hosts, deploys, restore, histories, slow, actors } = settings.limits;
+  const { hosts, deploys, restore, histories, slow, actors, onDisk } = settings.limits;
   const usual = deploys ? 'deploys' : hosts === undefined ? 'cluster' : 'tables';
-  const special = restore ? 'restore' : histories ? 'histories' : null;
+  const special = restore ? 'restore' : histories ? 'histories' : onDisk ? 'on-disk' : null;
   const bugs = bugsOfMode(actors ? 'actors' : slow ? 'slow' : (special ?? usual));
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>

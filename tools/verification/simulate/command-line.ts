@@ -37,7 +37,7 @@ const notWithOwnPlan = [...notWithHosts, 'groups', 'tables', 'only', 'servers', 
 const count = wholeNumber(0);
 
 export function simulateCommand(): Command {
-  return scriptCommand('simulate')
+  const command = scriptCommand('simulate')
     .description('Runs whole clusters in simulated time, injects faults, and checks all invariants.')
     .option('--seed <N>', 'the first seed (1)', count)
     .option('--runs <N>', 'the number of seeds (100; 1 with --trace)', wholeNumber(1))
@@ -46,7 +46,31 @@ export function simulateCommand(): Command {
       '--ticks <N>',
       'duration of fault injection, in simulated ms (10000; with --groups, --tables, --histories or --slow 30000)',
       count,
+    );
+  return withModes(command)
+    .option('--json', 'print one JSON object instead of text')
+    .option('--shrink', 'shrink the first failing run')
+    .option('--trace <file>', 'write a trace of one seed')
+    .option('--trace-group <name>', 'with hosts, the group to trace (raftchart/tables, or the first one)')
+    .option('--workers <N>', 'the number of processes (one per core)', count)
+    .option('--inject-bug <name>', `run with a known bug: ${bugNames.join(', ')}`)
+    .option('--measure-injected-bugs', 'count the seeds that find each of these bugs')
+    .option('--only <N,N>', 'inject only these scheduled faults, numbered as in the trace', listOf(count))
+    .option(
+      '--without <A,B>',
+      `disable these fault classes: ${faultClasses.join(', ')}`,
+      listOf(oneOf(faultClasses)),
     )
+    .option('--clients <N>', 'at most this many clients', count)
+    .option('--only-harm', 'check only safety and liveness, not internal invariants')
+    .option('--servers <N>', 'the number of servers (by default derived from the seed)', wholeNumber(1, 31))
+    .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp())
+    .addOption(new Option('--measure-plants', 'the old name of --measure-injected-bugs').hideHelp())
+    .addOption(new Option('--worker').hideHelp());
+}
+
+function withModes(command: Command): Command {
+  return command
     .addOption(new Option('--groups', 'run hosts with many groups').conflicts(notWithHosts))
     .addOption(new Option('--tables', 'run hosts with many groups and a table').conflicts(notWithHosts))
     .addOption(
@@ -68,25 +92,14 @@ export function simulateCommand(): Command {
         .conflicts(['shrink', 'without', 'groups', 'tables', 'restore', 'histories', 'slow', 'servers'])
         .implies({ deploys: true }),
     )
-    .option('--json', 'print one JSON object instead of text')
-    .option('--shrink', 'shrink the first failing run')
-    .option('--trace <file>', 'write a trace of one seed')
-    .option('--trace-group <name>', 'with hosts, the group to trace (raftchart/tables, or the first one)')
-    .option('--workers <N>', 'the number of processes (one per core)', count)
-    .option('--inject-bug <name>', `run with a known bug: ${bugNames.join(', ')}`)
-    .option('--measure-injected-bugs', 'count the seeds that find each of these bugs')
-    .option('--only <N,N>', 'inject only these scheduled faults, numbered as in the trace', listOf(count))
-    .option(
-      '--without <A,B>',
-      `disable these fault classes: ${faultClasses.join(', ')}`,
-      listOf(oneOf(faultClasses)),
-    )
-    .option('--clients <N>', 'at most this many clients', count)
-    .option('--only-harm', 'check only safety and liveness, not internal invariants')
-    .option('--servers <N>', 'the number of servers (by default derived from the seed)', wholeNumber(1, 31))
-    .addOption(new Option('--plant <name>', 'the old name of --inject-bug').hideHelp())
-    .addOption(new Option('--measure-plants', 'the old name of --measure-injected-bugs').hideHelp())
-    .addOption(new Option('--worker').hideHelp());
+    .addOption(
+      new Option('--on-disk', 'run nodes whose state machines are on disk').conflicts([
+        ...notWithOwnPlan,
+        'histories',
+        'slow',
+        'actors',
+      ]),
+    );
 }
 
 /** The flags that have the name and the type of a setting. */
@@ -126,7 +139,8 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   };
 }
 
-function checkBug(name: string, { hosts, deploys, restore, histories, slow, actors }: PlanLimits): void {
+function checkBug(name: string, limits: PlanLimits): void {
+  const { hosts, deploys, restore, histories, slow, actors, onDisk } = limits;
   const { mode } = simulatedBug(name).simulation;
   if (hosts === undefined && mode === 'tables') throw new Error(`${name} is a bug of hosts. Add --tables.`);
   if (deploys !== true && mode === 'deploys')
@@ -137,6 +151,8 @@ function checkBug(name: string, { hosts, deploys, restore, histories, slow, acto
     throw new Error(`${name} is a bug of histories. Add --histories.`);
   if (slow !== true && mode === 'slow') throw new Error(`${name} needs slowness. Add --slow.`);
   if (actors !== true && mode === 'actors') throw new Error(`${name} is a bug of actors. Add --actors.`);
+  if (onDisk !== true && mode === 'on-disk')
+    throw new Error(`${name} needs a machine on disk. Add --on-disk.`);
 }
 
 function limitsOf(flags: Flags): PlanLimits {
@@ -158,6 +174,7 @@ function limitsOf(flags: Flags): PlanLimits {
     histories,
     slow,
     actors,
+    onDisk: flags.onDisk,
   });
   return Object.fromEntries(limits.filter(([, value]) => value !== undefined));
 }
@@ -175,6 +192,7 @@ export function replayLine(
   if (limits.restore === true) parts.push('--restore');
   if (limits.histories === true) parts.push('--histories');
   if (limits.slow === true) parts.push('--slow');
+  if (limits.onDisk === true) parts.push('--on-disk');
   if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);
   if (limits.without !== undefined && limits.without.length > 0)
     parts.push(`--without ${limits.without.join(',')}`);

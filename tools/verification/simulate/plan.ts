@@ -175,6 +175,8 @@ export interface PlanLimits {
   readonly histories?: boolean;
   /** Runs nodes or hosts whose links and disks are slow, but work. */
   readonly slow?: boolean;
+  /** Runs nodes whose state machines are on disk. */
+  readonly onDisk?: boolean;
   /** With `deploys`: runs a bank on durable actors, instead of the calls of typed machines. */
   readonly actors?: boolean;
 }

@@ -13,6 +13,7 @@ const MODES = [
   '--actors',
   '--histories',
   '--slow',
+  '--on-disk',
 ];
 const seeds = Array.from({ length: byTier({ system: 2, long: 8 }) }, (_, at) => at + 1);
 const runs = MODES.flatMap((mode) => seeds.map((seed) => `${mode} --seed ${seed}`));

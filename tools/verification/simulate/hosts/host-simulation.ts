@@ -14,6 +14,7 @@ import { ActorClients } from '../deploys/actor-clients.ts';
 import { DeployClients } from '../deploys/deploy-clients.ts';
 import { Programs } from '../deploys/programs.ts';
 import { HistoriesRun } from '../histories/histories-run.ts';
+import { OnDiskRun } from '../on-disk/on-disk-run.ts';
 import { joinOutcomes, type Outcome } from '../run-outcome.ts';
 import { SlowPrograms } from '../slow/slow-programs.ts';
 import { SlowRun } from '../slow/slow-run.ts';
@@ -74,7 +75,8 @@ async function simulateCluster(plan: HostsPlan, options: HostsOptions, backup: H
   world.timeline.settlesAllPromises = true;
   world.note('plan', { ...plan });
   const tracedGroup = options.tracedGroup ?? (plan.table === null ? plan.groups[0]?.name : DIRECTORY);
-  const run = plan.slips ? new HistoriesRun(world) : new HostsRun(world, tracedGroup ?? SHARED_GROUP, backup);
+  const OwnRun = plan.slips ? HistoriesRun : plan.onDisk && OnDiskRun;
+  const run = OwnRun ? new OwnRun(world) : new HostsRun(world, tracedGroup ?? SHARED_GROUP, backup);
   process.on('unhandledRejection', fail);
   await world.withAssertions(() => run.run()).catch(fail);
   await nextTurn();

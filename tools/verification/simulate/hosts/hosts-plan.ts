@@ -8,6 +8,7 @@ import type { TableOptions } from '../../../../runtime/tables/create-table.ts';
 import { SeededRandom } from '../../../lib/seeded-random.ts';
 import { type DeployPlan, drawDeploys } from '../deploys/deploy-plan.ts';
 import { partitionShapes } from '../faults.ts';
+import { drawOnDisk, type OnDiskPlan } from '../on-disk/on-disk-plan.ts';
 import type { Cut } from '../partition.ts';
 import type { BasicPlan, FaultRates, PlanLimits } from '../plan.ts';
 import { drawSlowness, type SlowPlan } from '../slow/slow-plan.ts';
@@ -152,6 +153,8 @@ export interface HostsPlan extends BasicPlan {
   readonly hasBank?: true;
   /** Only with `--slow`. `bytesPerTick` is then the rate of each link, and the faults are not used. */
   readonly slow?: SlowPlan;
+  /** Only with `--on-disk`, which draws its own faults. */
+  readonly onDisk?: OnDiskPlan;
   /**
    * Only with `--restore`: when the first backup is tried, and the run of the cluster that starts from it.
    */
@@ -167,6 +170,12 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
   if (limits.histories === true) return withSlips(seed, ticks);
   if (limits.actors === true) return withBank(seed, ticks, limits);
+  if (limits.onDisk === true)
+    return {
+      ...drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 3 }),
+      schedule: [],
+      onDisk: drawOnDisk(seed),
+    };
   if (limits.slow === true) {
     const plan = drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 5 });
     return {

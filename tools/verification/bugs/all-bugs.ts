@@ -11,6 +11,7 @@ import { hostBugs } from './host-bugs.ts';
 import type { KnownBug, Simulation, SimulatorMode } from './known-bug.ts';
 import { leaseBugs } from './lease-bugs.ts';
 import { membershipBugs } from './membership-bugs.ts';
+import { onDiskBugs } from './on-disk-bugs.ts';
 import { promiseBugs } from './promise-bugs.ts';
 import { replicationBugs } from './replication-bugs.ts';
 import { restoreBugs } from './restore-bugs.ts';
@@ -43,6 +44,7 @@ export const allBugs: readonly KnownBug[] = [
   ...historyBugs,
   ...slowBugs,
   ...actorBugs,
+  ...onDiskBugs,
 ];
 
 export type SimulatedBug = KnownBug & { readonly simulation: Simulation };

@@ -25,6 +25,7 @@ export const modes = [
     planOf: (seed: number) => drawHostsPlan(seed, 30_000, { histories: true }),
   },
   { mode: 'slow', seeds: 50, planOf: (seed: number) => drawHostsPlan(seed, 30_000, { slow: true }) },
+  { mode: 'on-disk', seeds: 100, planOf: (seed: number) => drawHostsPlan(seed, 10_000, { onDisk: true }) },
 ] as const;
 
 /** Declares a test for the bugs that `select` takes from those of each mode. */

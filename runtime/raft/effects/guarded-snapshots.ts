@@ -12,6 +12,7 @@ import { isBytes, kindOf } from '../../base/value-kinds.ts';
 import type { Clock } from '../clock/clock.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../state-machine.ts';
 import type { Storage } from '../storage/storage.ts';
+import { isFullDisk } from '../storage/storage-errors.ts';
 import { ignoreRejection } from './machine-result.ts';
 import type { Stopwatch } from './machine-watch.ts';
 import { TurnBudget } from './turn-budget.ts';
@@ -95,8 +96,9 @@ export function quietly(run: () => unknown): void {
 }
 
 function restoreFailed(why: string, cause?: unknown): RestoreFailedError {
+  const next = isFullDisk(cause) ? 'Free some disk space' : 'Fix the state machine';
   return new RestoreFailedError(
-    `the state machine cannot restore a snapshot: ${why}. Fix the state machine, then start the server again.`,
+    `the state machine cannot restore a snapshot: ${why}. ${next}, then start the server again.`,
     { cause },
   );
 }

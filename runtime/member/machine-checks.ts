@@ -24,7 +24,7 @@ export function missingHalves(machine: StateMachine, machineVersion: number): re
     const [present, absent] = machine.snapshot ? ['snapshot', 'restore'] : ['restore', 'snapshot'];
     missing.push(
       `The state machine has ${present}() but no ${absent}(), so its log is never compacted and grows without ` +
-        `a limit. Add ${absent}().`,
+        `a limit. ${'save' in machine ? 'If it is a DiskMachine, wrap it in onDisk()' : `Add ${absent}()`}.`,
     );
   }
   if (machineVersion > 1 && machine.onVersion === undefined)

@@ -70,7 +70,8 @@ export function onDisk(machine: DiskMachine, options: OnDiskOptions = {}): State
   const missing = REQUIRED.filter((name) => typeof machine?.[name] !== 'function');
   if (missing.length > 0)
     throw invalidArgument(
-      `Cannot keep this state machine on disk: it has no ${missing.join('(), ')}(). Implement DiskMachine.`,
+      `Cannot keep this state machine on disk: it has no ${missing.join('(), ')}(). Pass a ` +
+        'DiskMachine. A SessionMachine goes around the result of onDisk().',
     );
   const files = new GuardedFiles(machine, options.maxUnsavedBytes ?? DEFAULT_MAX_UNSAVED_BYTES);
   const forwarded: object = Object.fromEntries(FORWARDED.map((name) => [name, machine[name]?.bind(machine)]));

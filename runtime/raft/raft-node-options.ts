@@ -268,10 +268,13 @@ function hasSnapshots(machine: unknown): boolean {
 function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions): CompactionLimits {
   const never = { maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
   const files = filesOf(stateMachine);
-  const limits = withDefaults({ ...defaultCompactionLimits, ...(files && never) }, compactionLimits);
-  // The log of two usual saves. For a lagging follower, the leader keeps more than a transfer leaves unsaved.
-  if (files !== undefined && compactionLimits?.keptEntries == null)
-    return { ...limits, keptEntries: 0, keptBytes: Math.ceil(files.maxUnsavedBytes / 4) };
+  if (files !== undefined) {
+    // The log of two usual saves. For a lagging follower, a leader keeps more than a transfer leaves unsaved.
+    const keptBytes = Math.ceil(files.maxUnsavedBytes / 4);
+    const defaults = { ...defaultCompactionLimits, ...never, keptEntries: 0 };
+    return { ...withDefaults(defaults, compactionLimits), keptBytes };
+  }
+  const limits = withDefaults(defaultCompactionLimits, compactionLimits);
   return hasSnapshots(stateMachine) ? limits : { ...limits, ...never };
 }
 

@@ -44,6 +44,8 @@ async function cluster() {
           clusterToken: 'on disk',
           peers: { n1: '127.0.0.1:2380', n2: '127.0.0.2:2380', n3: '127.0.0.3:2380' },
           priorities: { n1: 1 },
+          // Left from the time in memory. It must not shorten the log that a follower needs.
+          compactionLimits: { keptEntries: 2 },
           stateMachine: onDisk(member.counter, { maxUnsavedBytes: MAX_UNSAVED * (512 + ADD.length) }),
           onProblem: ({ kind, detail }) => kind === 'snapshotRefused' && problems.push(detail),
           ...options,

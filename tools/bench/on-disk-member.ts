@@ -69,7 +69,7 @@ async function baseline(): Promise<StateMachine> {
     };
     return { next, close: () => undefined };
   };
-  return { apply: machine.apply, query: machine.query, restore: machine.restore, snapshot };
+  return { ...machine, snapshot };
 }
 
 const stateMachine = new SessionMachine(isBaseline ? await baseline() : onDisk(machine));

@@ -15,7 +15,7 @@ export interface Definition {
 
 interface SqliteExample {
   readonly bank: Definition;
-  sqliteMachine(definition: Definition): DiskMachine;
+  sqliteMachine(...definitions: Definition[]): DiskMachine;
   encode(request: readonly unknown[]): Uint8Array;
   decode(result: Uint8Array): { readonly value?: unknown; readonly error?: string };
 }

@@ -1,6 +1,6 @@
 /** The SQLite machine of docs/library/on-disk.md keeps the contract of that page. */
 
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, truncateSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
@@ -14,8 +14,10 @@ const { bank, sqliteMachine, encode, decode } = await importSqliteExample(exampl
 const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite');
 const run = (sql: Sql, text: string) => sql(text);
 
-async function open(directory = newDirectory()) {
-  const machine = sqliteMachine({ ...bank, commands: { ...bank.commands, run }, queries: { run } });
+const first = { ...bank, commands: { ...bank.commands, run }, queries: { run } };
+
+async function open(directory = newDirectory(), definitions = [first]) {
+  const machine = sqliteMachine(...definitions);
   onTestFinished(() => machine.close());
   const id = await machine.open(directory);
   const apply = (...request: unknown[]) => decode(machine.apply(encode(request)));
@@ -104,7 +106,6 @@ it.each<[string, (bytes: Buffer) => Buffer]>([
 it.each([
   [['toString']],
   [['openAccount']],
-  [['openAccount', 'Bob', {}]],
   [['openAccount', 'Ann', 1]],
   [['transfer', 'Ann', 'nobody', 1, '']],
 ])('the invalid command %j has an error as its result', async (request) => {
@@ -136,3 +137,49 @@ it('nothing is applied, read or saved once the transaction is lost', async () =>
   expect(() => query()).toThrow('has ended');
   await expect(machine.save(1)).rejects.toThrow('has ended');
 });
+
+it('a second definition takes effect with its version, and migrates once', async () => {
+  const tag = (sql: Sql) => sql('UPDATE accounts SET tag = ?', 42);
+  const second = { ...first, schema: 'ALTER TABLE accounts ADD tag TEXT', commands: { run, tag } };
+  const { machine, directory, apply, query } = await open(undefined, [first, second]);
+  apply('openAccount', 'Ann', 1);
+  query('SELECT * FROM accounts');
+  expect(apply('tag').error).toBe('Version 1 has no procedure tag.');
+
+  machine.onVersion?.(2);
+  apply('tag');
+
+  expect(query('SELECT * FROM accounts')).toEqual([{ name: 'Ann', balance: 1, tag: '42' }]);
+  await machine.save(1);
+  await machine.close();
+  await machine.open(directory);
+  machine.onVersion?.(2);
+  expect(apply('tag')).toEqual({ value: [] });
+});
+
+it('a start refuses an edited definition, and a truncated file', async () => {
+  const { machine, directory } = await savedWith('Ann');
+  const bytes = machine.size();
+  await machine.close();
+
+  await expect(open(directory, [{ ...first, commands: { run } }])).rejects.toThrow(/Version 1 was edited/);
+  truncateSync(join(directory, 'state.sqlite'), bytes - 5);
+  await expect(open(directory)).rejects.toThrow(/is incomplete/);
+});
+
+it.each(['DELETE FROM transfers; DELETE FROM accounts', 'PRAGMA foreign_keys = OFF'])(
+  'a statement that SQLite would partly ignore is refused: %s',
+  async (text) => {
+    expect((await open()).apply('run', text)).toHaveProperty('error');
+  },
+);
+
+it.each(['add 1', '["openAccount", {}, 1]'])(
+  '%s is not proposed, and in a log it stops the node',
+  async (text) => {
+    const { machine } = await open();
+
+    expect(machine.proposalError?.(Buffer.from(text))).toBeInstanceOf(Error);
+    expect(() => machine.apply(Buffer.from(text))).toThrow();
+  },
+);

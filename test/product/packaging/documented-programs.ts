@@ -12,6 +12,8 @@ import { linkPackage } from './packed-package.ts';
 const SQLITE_TYPES = `declare module 'node:sqlite' {
   type Value = null | number | bigint | string | Uint8Array;
   class StatementSync {
+    readonly sourceSQL: string;
+    columns(): unknown[];
     all(...values: Value[]): Record<string, Value>[];
     get(...values: Value[]): Record<string, Value> | undefined;
   }

@@ -34,7 +34,7 @@ import { systemEnvironment } from '../system/system-environment.ts';
 import { formatsOf } from './format-version.ts';
 import type { BatchContent } from './log/batch-format.ts';
 import { type LogDirectory, type RecoveredLog, recoverLog } from './log/log-recovery.ts';
-import type { LogReplay } from './log/log-replay.ts';
+import type { LogReplay, ReplaySettings } from './log/log-replay.ts';
 import { LogWriter } from './log/log-writer.ts';
 import { checkOwner, ordinalOf, type StorageIdentity } from './log/segment-header.ts';
 import { removeLeftovers } from './log/segment-supply.ts';
@@ -68,7 +68,7 @@ export interface FileStorageOptions extends StorageIdentity {
    * succeeds, and the lost entries have empty commands. Use it only for logs whose entries are never
    * overwritten, such as the shared log.
    */
-  readonly onLostEntries?: (damage: DamagedStorageError) => void;
+  readonly onLostEntries?: ReplaySettings['onLostEntries'];
   /** @internal How many bytes of the latest batches stay in memory. Default: `segmentBytes`. */
   readonly recentBytes?: number;
   /** @internal */

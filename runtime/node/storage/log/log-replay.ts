@@ -64,7 +64,14 @@ export interface ReplaySettings {
    * Called for each gap in the log. The lost entries are then replaced by entries with empty commands. If
    * null, a gap is an error.
    */
-  readonly onLostEntries: ((damage: DamagedStorageError) => void) | null;
+  readonly onLostEntries: ((damage: DamagedStorageError, gap: LogGap) => void) | null;
+}
+
+interface LogGap {
+  /** The index of the first entry after the gap. */
+  readonly nextIndex: number;
+  /** Describes the file that was cut short there; null if the gap has another cause. */
+  readonly cut: DamagedStorageError | null;
 }
 
 /** A readable batch and its offset. */
@@ -95,6 +102,8 @@ export class LogReplay {
   #unreadableTail: DamagedStorageError | null = null;
   /** Corruption after the last batch. It is reported if no later batch is readable. */
   #damagedTail: DamagedStorageError | null = null;
+  /** A file that was cut short after the last batch, and may have held further ones. */
+  #cutTail: DamagedStorageError | null = null;
 
   constructor(settings: ReplaySettings) {
     this.#settings = settings;
@@ -209,6 +218,7 @@ export class LogReplay {
     { asLast, beforeOthers }: Record<'asLast' | 'beforeOthers', LogDamage | null>,
   ): void {
     if (asLast !== null) this.#damagedTail ??= new DamagedStorageError({ path, ...asLast });
+    if (asLast?.actual === FILE_ENDS) this.#cutTail ??= new DamagedStorageError({ path, ...asLast });
     if (beforeOthers !== null) this.#unreadableTail ??= new DamagedStorageError({ path, ...beforeOthers });
   }
 
@@ -254,6 +264,7 @@ export class LogReplay {
       this.#last = header;
       this.#unreadableTail = null;
       this.#damagedTail = null;
+      this.#cutTail = null;
       end = offset + header.extentBytes;
     }
   }
@@ -295,7 +306,7 @@ export class LogReplay {
     const { onLostEntries } = this.#settings;
     const isLater = this.#hasBegun && sequence > this.nextSequence && firstIndex > this.lastIndex + 1;
     if (onLostEntries === null || !isReadable || !isLater || resetsAfter !== null) throw damage;
-    onLostEntries(damage);
+    onLostEntries(damage, { nextIndex: firstIndex, cut: this.#cutTail });
     this.#lostCount += 1;
     // A gap at the start follows no known term. With term 0 there, the log would seem to contradict its
     // snapshot, and be discarded. Only a host's log has gaps, and all its entries have term 1.

@@ -116,6 +116,8 @@ export class SharedLog {
   );
   /** The first unreadable region that was found when the log was opened. */
   #damage: DamagedStorageError | null = null;
+  /** The gaps that are due to a file that was cut short, by the index of the record after each. */
+  readonly #cuts = new Map<number, DamagedStorageError>();
   /** Why a compaction has failed for good. The log cannot be compacted any more, so all writes fail. */
   #failure: unknown = null;
 
@@ -128,8 +130,9 @@ export class SharedLog {
       codec: withoutSizeLimit(options.codec),
       // `#recent` has the groups' entries. To keep their records too would hold each command twice.
       recentBytes: 0,
-      onLostEntries: (damage) => {
+      onLostEntries: (damage, { nextIndex, cut }) => {
         this.#damage ??= damage;
+        if (cut !== null) this.#cuts.set(nextIndex, cut);
       },
     });
   }
@@ -157,23 +160,28 @@ export class SharedLog {
   /** FileStorage returns unreadable records as entries with an empty command. */
   #replay(log: readonly LogEntry[]): void {
     let lost: LogEntry | null = null;
+    const damagedGroups = new Map<number, readonly number[]>();
     for (const entry of log) {
       if (LogRecord.sizeOf(entry) === 0) lost ??= entry;
       else {
-        if (lost !== null) this.#containDamage(lost, entry);
+        if (lost !== null) damagedGroups.set(entry.index, this.#containDamage(lost, entry));
         lost = null;
         this.#apply(entry);
       }
     }
     if (lost !== null) throw this.#damage ?? this.#damaged(lost, 'nothing');
+    // A short file usually comes from an interrupted copy, which can be repeated. If the host ran, its next
+    // checkpoint would record these groups as damaged, and the complete file would not bring them back.
+    for (const [nextIndex, cut] of this.#cuts)
+      if (damagedGroups.get(nextIndex)?.some((group) => this.#byNumber.has(group))) throw cut;
   }
 
   /**
    * Marks the groups of a lost batch as damaged, using the `listed` record of the next batch. Throws if that
    * record does not cover the whole loss, which means that several batches are lost. The batch may start
-   * before `lost`, if the checkpoint covers its first records.
+   * before `lost`, if the checkpoint covers its first records. Returns the numbers of the groups.
    */
-  #containDamage(lost: LogEntry, next: LogEntry): void {
+  #containDamage(lost: LogEntry, next: LogEntry): readonly number[] {
     const list = decodeRecord(next.command);
     if (list?.kind !== 'listed' || list.first > lost.index)
       throw this.#damage ?? this.#damaged(lost, 'nothing');
@@ -184,6 +192,7 @@ export class SharedLog {
       const log = this.#byNumber.get(group);
       if (log !== undefined) log.isDamaged = true;
     }
+    return list.groups;
   }
 
   /** The existing groups, by name. */

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { FileStorage } from '../../../../runtime/node/storage/file-storage.ts';
 import { GroupStorage } from '../../../../runtime/node/storage/shared-log/group-storage.ts';
@@ -80,6 +81,36 @@ async function written(order: readonly string[]) {
   const whole = (name: string) => legible({ ...vote(1, 'n1'), log: entries(1, lengths.get(name) ?? 0) });
   return { disk, opened, whole };
 }
+
+describe('an old segment of a shared log that was cut short by one batch', () => {
+  const sizes = { segmentBytes: 2 * BLOCK_BYTES };
+  const second = segment.replace('1', '2');
+
+  /** Each segment has one batch. The second one has the vote of group a. */
+  async function cutAt(end: number, { isRemoved = false } = {}): Promise<MemoryDisk> {
+    const disk = new MemoryDisk('/data');
+    const log = await openLog(disk, sizes);
+    await log.save(await log.openGroup('a', ['n1']), voting(vote(1, 'n1')));
+    await log.openGroup('b', ['n1']);
+    if (isRemoved) await log.remove('a');
+    await log.close();
+    disk.truncate(resolve('/data', second), end);
+    return disk;
+  }
+
+  it.each([0, 1000, BLOCK_BYTES, BLOCK_BYTES + 20])('is refused if it ends at byte %i', async (end) => {
+    const disk = await cutAt(end);
+
+    await expect(openLog(disk, sizes)).rejects.toThrow(/2\.segment.*the file was cut short/);
+  });
+
+  it('is accepted if the groups of that batch have been removed', async () => {
+    const log = await openLog(await cutAt(BLOCK_BYTES, { isRemoved: true }), sizes);
+
+    expect([...log.groups.keys()]).toEqual(['b']);
+    await log.close();
+  });
+});
 
 describe('damage in a shared log', () => {
   const order = ['a', 'b', 'c', 'b', 'a', 'c', 'c', 'b'];

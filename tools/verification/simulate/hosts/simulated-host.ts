@@ -215,8 +215,7 @@ export class SimulatedHost extends SimulatedMachine {
       diskHasRoom: isShort,
       // A process that stands still learns late that a sync has ended.
       slowDisk: drive.syncTicks > 0 || wasHeld(id),
-      // A cut that takes a single batch out of the shared log damages only the groups in that batch.
-      damagedPart: drive.thrownAtTick.size > 0 || injected.has(id, 'damage') || this.isCut,
+      damagedPart: drive.thrownAtTick.size > 0 || injected.has(id, 'damage'),
       // The restore reports such a group. A conflict between members names the peer, and is never excused.
       otherFounders: peer === null && plan.lacksGroupMember === true,
       // A member that loses a rejection, or cannot store its cluster version, dials with the old one again.

@@ -3,6 +3,7 @@
  * process that gives up.
  */
 
+import { join } from 'node:path';
 import type { NodeId } from '../../../../generated/vocabulary.ts';
 import { NoRoomError } from '../../../../runtime/base/errors.ts';
 import { messageOf } from '../../../../runtime/base/value-kinds.ts';
@@ -247,10 +248,18 @@ export class SimulatedHost extends SimulatedMachine {
     this.knowsRemoval ||= causes.some((each) => each instanceof HostRemovedError);
     if (got('EIO') || (this.knowsRemoval && world.injected.has(this.id, 'removal'))) return;
     if (opening === undefined) return world.fail('stopped', this.id, String(cause));
-    // Only a first start needs space, and one that gives a cut file its length again.
-    if (lacks('EMFILE') || (lacks('ENOSPC') && (!this.#opened.has(opening) || this.isCut))) return;
+    if (lacks('EMFILE') || (lacks('ENOSPC') && this.#mayNeedSpace(opening))) return;
     const isDamaged = causes.some((each) => (each as Error).name === 'DamagedStorageError');
     if (!(isDamaged && this.isCut)) world.fail(isDamaged ? 'storage' : 'stopped', this.id, String(cause));
+  }
+
+  /** The starts for which docs/guarantees.md allows that. */
+  #mayNeedSpace(opening: string): boolean {
+    if (!this.#opened.has(opening) || this.isCut) return true;
+    // A process that finds no `synced` cannot rule out a failed sync, so it must write the last batch again.
+    const { injected } = this.#dependencies.world;
+    const mayHaveLostIt = injected.has(this.id, 'cutFile', 'powerLoss', 'failingDisk', 'noFiles');
+    return mayHaveLostIt && this.program === null && !this.drive.names.has(join(DATA_DIRECTORY, 'synced'));
   }
 
   #probesOf(life: Life): NonNullable<Environment['probes']> {

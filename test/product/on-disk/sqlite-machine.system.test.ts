@@ -162,7 +162,7 @@ it('a start refuses an edited definition, and a truncated file', async () => {
   const bytes = machine.size();
   await machine.close();
 
-  await expect(open(directory, [{ ...first, commands: { run } }])).rejects.toThrow(/Version 1 was edited/);
+  await expect(open(directory, [{ ...first, commands: { run } }])).rejects.toThrow(/was edited/);
   truncateSync(join(directory, 'state.sqlite'), bytes - 5);
   await expect(open(directory)).rejects.toThrow(/is incomplete/);
 });
@@ -183,3 +183,13 @@ it.each(['add 1', '["openAccount", {}, 1]'])(
     expect(() => machine.apply(Buffer.from(text))).toThrow();
   },
 );
+
+it('a migration that has failed can be corrected, and none can switch foreign keys off', async () => {
+  const withMigration = (schema: string) => [first, { ...first, schema }];
+  const { machine, directory } = await open(undefined, withMigration('DROP TABLE transferz'));
+  expect(() => machine.onVersion?.(2)).toThrow(/no such table/);
+  await machine.close();
+
+  await expect(open(directory, withMigration('PRAGMA foreign_keys = OFF'))).rejects.toThrow(/switched off/);
+  await expect(open(directory, withMigration('DROP TABLE transfers'))).resolves.toMatchObject({ id: 0 });
+});

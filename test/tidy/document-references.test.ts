@@ -56,14 +56,14 @@ const exceptions = [
   'Auth/RotateSigningKey',
 ];
 
-const UPGRADE_GUIDE = 'docs/server/upgrades.md';
+const OLD_RELEASES = 'docs/server/old-releases.md';
 
 /**
  * Words of 7 to 12 or of 40 hexadecimal digits; the ids of members and clusters have 16. One without a letter
- * is an ordinary number, unless it follows the word "commit", or the upgrade guide lists it as a release.
+ * is an ordinary number, unless it follows the word "commit", or the page of old releases lists it.
  */
 function commitHashes({ text }: SourceFile): readonly string[] {
-  const guide = readFileSync(join(repository, UPGRADE_GUIDE), 'utf8');
+  const guide = readFileSync(join(repository, OLD_RELEASES), 'utf8');
   const releases: readonly string[] = guide.match(/(?<=^\| )[\da-f]{7}/gm) ?? [];
   const words = text.matchAll(/(commit\s+`?)?\b([\da-f]{7,12}|[\da-f]{40})\b/gi);
   return Array.from(words).flatMap(([, label, word = '']) => {
@@ -112,8 +112,8 @@ it.each([
   expect(missingPaths({ path: 'a.md', text }, paths, exceptions)).toEqual(missing);
 });
 
-it('only the upgrade guide names commits', () => {
-  const others = documents.filter(({ path }) => path !== UPGRADE_GUIDE);
+it('only the page of old releases names commits', () => {
+  const others = documents.filter(({ path }) => path !== OLD_RELEASES);
 
   expect(others.flatMap((each) => commitHashes(each).map((hash) => `${each.path}: ${hash}`))).toEqual([]);
 });

@@ -188,7 +188,7 @@ export class MachineStore extends KeyValueMachine {
       `The first ${count} typed commands have made other changes on this member than on another. A command ` +
       'is not deterministic, or its code was changed while the log still holds its calls. Start this member with ' +
       'the commands that wrote the log, or else replace it: see "Upgrade from cluster version 4" in ' +
-      'docs/server/upgrades.md';
+      'docs/server/old-releases.md';
     this.#dependencies.onProblem({ kind: 'replicasDiverged', peer: null, detail });
     throw new ReplayDivergedError(detail);
   }

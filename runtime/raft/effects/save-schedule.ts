@@ -8,6 +8,7 @@ import {
   entryAt,
   noFollowerReceivesSnapshot,
   type ServerState,
+  type SnapshotMetadata,
   snapshotIndex,
   snapshotIsPossible,
   weightOf,
@@ -15,6 +16,7 @@ import {
 import { defined } from '../../base/assert.ts';
 import { SnapshotRefusedError } from '../../base/errors.ts';
 import type { RaftNodeSettings } from '../raft-node-options.ts';
+import type { SnapshotSource } from '../state-machine.ts';
 import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
 
 /** The share of `maxUnsavedBytes` at which a save is due. */
@@ -104,7 +106,7 @@ export class SaveSchedule {
     return this.#open(backup);
   }
 
-  #open(backup: Backup) {
+  #open(backup: Backup): { snapshot: SnapshotMetadata; source: SnapshotSource } {
     const { server, snapshots } = this.#dependencies;
     const snapshot = defined(server.snapshot);
     const next = () => {

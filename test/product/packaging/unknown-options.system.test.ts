@@ -64,6 +64,7 @@ const calls: Readonly<Record<string, Call>> = {
   'new TcpTransport': (options) => new raftchart.TcpTransport(options),
   'new TracingCore': (options) => new raftchart.TracingCore(options),
   hostMetrics: (options) => raftchart.hostMetrics(host, options),
+  onDisk: (options) => raftchart.onDisk({} as never, options),
   openHost: (options) => raftchart.openHost(options),
   openNode: (options) => raftchart.openNode(options),
   openNodeInThread: (options) => raftchart.openNodeInThread(options),

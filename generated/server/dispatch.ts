@@ -1,7 +1,26 @@
 // Generated from spec/machines/server.machine.ts by tools/generate.
 // Do not edit: change the source and run `npm run generate`.
 
-import type { ClientProposal, ServerEvent } from '../../spec/events.ts';
+import type {
+  ClientProposal,
+  ClientRead,
+  CompactionRequested,
+  DiskFilled,
+  DiskFreed,
+  ElectionRequested,
+  EntriesApplied,
+  EntriesSaved,
+  FollowerTimeout,
+  HeartbeatRequested,
+  MachineLagChanged,
+  PeerGone,
+  PeerUnreachable,
+  ReconfigurationRequested,
+  ServerEvent,
+  SnapshotFailed,
+  SnapshotSaved,
+  TransferRequested,
+} from '../../spec/events.ts';
 import type {
   AppendEntriesRequest,
   AppendEntriesResponse,
@@ -14,41 +33,30 @@ import type {
   TimeoutNowRequest,
 } from '../../spec/messages.ts';
 import {
+  candidateAfterElectionTimeout,
   candidateOnAppendEntriesRequest,
+  candidateOnDiskFilled,
+  candidateOnElectionRequested,
+  candidateOnEntriesSaved,
   candidateOnInstallSnapshotRequest,
+  candidateOnMachineLagChanged,
   candidateOnPreVoteRequest,
   candidateOnRequestVoteRequest,
   candidateOnRequestVoteResponse,
 } from './candidate.ts';
 import {
-  dispatchAfterElectionTimeout,
-  dispatchAfterHeartbeatInterval,
-  dispatchAfterMinimumElectionTimeout,
-  dispatchClientRead,
-  dispatchCompactionRequested,
-  dispatchDiskFilled,
-  dispatchDiskFreed,
-  dispatchElectionRequested,
-  dispatchEntriesApplied,
-  dispatchEntriesSaved,
-  dispatchFollowerTimeout,
-  dispatchHeartbeatRequested,
-  dispatchMachineLagChanged,
-  dispatchPeerGone,
-  dispatchPeerUnreachable,
-  dispatchReconfigurationRequested,
-  dispatchSnapshotFailed,
-  dispatchSnapshotSaved,
-  dispatchTransferRequested,
-} from './dispatch-2.ts';
-import {
+  followerAfterElectionTimeout,
+  followerHearingAfterMinimumElectionTimeout,
   followerHearingOnAppendEntriesResponse,
+  followerHearingOnElectionRequested,
   followerHearingOnInstallSnapshotResponse,
+  followerHearingOnPeerGone,
   followerHearingOnPreVoteRequest,
   followerHearingOnPreVoteResponse,
   followerHearingOnRequestVoteRequest,
   followerHearingOnRequestVoteResponse,
   followerOnAppendEntriesRequest,
+  followerOnElectionRequested,
   followerOnInstallSnapshotRequest,
   followerOnPreVoteRequest,
   followerOnRequestVoteRequest,
@@ -58,15 +66,33 @@ import {
   leaderOnAppendEntriesRequest,
   leaderOnAppendEntriesResponse,
   leaderOnClientProposal,
+  leaderOnClientRead,
+  leaderOnDiskFilled,
+  leaderOnElectionRequested,
+  leaderOnFollowerTimeout,
   leaderOnInstallSnapshotRequest,
   leaderOnInstallSnapshotResponse,
+  leaderOnPeerUnreachable,
   leaderOnPreVoteRequest,
+  leaderOnReconfigurationRequested,
   leaderOnRequestVoteRequest,
+  leaderSupportedAfterMinimumElectionTimeout,
+  leaderSupportedHeartbeatAfterHeartbeatInterval,
+  leaderSupportedHeartbeatOnHeartbeatRequested,
+  leaderSupportedOnTransferRequested,
+  leaderSupportedTransferringHeartbeatAfterHeartbeatInterval,
+  leaderSupportedTransferringHeartbeatOnHeartbeatRequested,
+  leaderSupportedTransferringOnClientProposal,
+  leaderSupportedTransferringOnReconfigurationRequested,
+  leaderSupportedTransferringOnTransferRequested,
 } from './leader.ts';
-import { leaderSupportedTransferringOnClientProposal } from './leader-2.ts';
 import {
+  preCandidateAfterElectionTimeout,
   preCandidateOnAppendEntriesRequest,
+  preCandidateOnDiskFilled,
+  preCandidateOnElectionRequested,
   preCandidateOnInstallSnapshotRequest,
+  preCandidateOnMachineLagChanged,
   preCandidateOnPreVoteRequest,
   preCandidateOnPreVoteResponse,
   preCandidateOnRequestVoteRequest,
@@ -75,10 +101,25 @@ import type { ConnectedEffects, Server, Timeout } from './role.ts';
 import {
   serverOnAppendEntriesResponse,
   serverOnClientProposal,
+  serverOnClientRead,
+  serverOnCompactionRequested,
+  serverOnDiskFilled,
+  serverOnDiskFreed,
+  serverOnEntriesApplied,
+  serverOnEntriesSaved,
+  serverOnFollowerTimeout,
+  serverOnHeartbeatRequested,
   serverOnInstallSnapshotResponse,
+  serverOnMachineLagChanged,
+  serverOnPeerGone,
+  serverOnPeerUnreachable,
   serverOnPreVoteResponse,
+  serverOnReconfigurationRequested,
   serverOnRequestVoteResponse,
+  serverOnSnapshotFailed,
+  serverOnSnapshotSaved,
   serverOnTimeoutNowRequest,
+  serverOnTransferRequested,
 } from './server.ts';
 
 /** Calls the handler of the active state. Returns true if the same event must be processed again. */
@@ -327,5 +368,261 @@ function dispatchClientProposal(server: Server, event: ClientProposal, effects: 
       return false;
     default:
       return serverOnClientProposal(server, event, effects);
+  }
+}
+
+function dispatchClientRead(server: Server, event: ClientRead, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'leader.supported.heartbeat':
+    case 'leader.supported.transferring.heartbeat':
+      return leaderOnClientRead(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnClientRead(server, event, effects);
+  }
+}
+
+function dispatchReconfigurationRequested(
+  server: Server,
+  event: ReconfigurationRequested,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'leader.supported.heartbeat':
+      return leaderOnReconfigurationRequested(server, event, effects);
+    case 'leader.supported.transferring.heartbeat':
+      return leaderSupportedTransferringOnReconfigurationRequested(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnReconfigurationRequested(server, event, effects);
+  }
+}
+
+function dispatchTransferRequested(
+  server: Server,
+  event: TransferRequested,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'leader.supported.heartbeat':
+      return leaderSupportedOnTransferRequested(server, event, effects);
+    case 'leader.supported.transferring.heartbeat':
+      return leaderSupportedTransferringOnTransferRequested(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnTransferRequested(server, event, effects);
+  }
+}
+
+function dispatchEntriesSaved(server: Server, event: EntriesSaved, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'candidate.volunteer':
+    case 'candidate.nominee':
+      return candidateOnEntriesSaved(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnEntriesSaved(server, event, effects);
+  }
+}
+
+function dispatchEntriesApplied(server: Server, event: EntriesApplied, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'halted':
+      return false;
+    default:
+      return serverOnEntriesApplied(server, event, effects);
+  }
+}
+
+function dispatchMachineLagChanged(
+  server: Server,
+  event: MachineLagChanged,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'preCandidate':
+      return preCandidateOnMachineLagChanged(server, event, effects);
+    case 'candidate.volunteer':
+    case 'candidate.nominee':
+      return candidateOnMachineLagChanged(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnMachineLagChanged(server, event, effects);
+  }
+}
+
+function dispatchDiskFilled(server: Server, event: DiskFilled, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'follower.silent':
+    case 'follower.hearing':
+      return serverOnDiskFilled(server, event, effects);
+    case 'preCandidate':
+      return preCandidateOnDiskFilled(server, event, effects);
+    case 'candidate.volunteer':
+    case 'candidate.nominee':
+      return candidateOnDiskFilled(server, event, effects);
+    case 'leader.supported.heartbeat':
+    case 'leader.supported.transferring.heartbeat':
+      return leaderOnDiskFilled(server, event, effects);
+    default:
+      return false;
+  }
+}
+
+function dispatchDiskFreed(server: Server, event: DiskFreed, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'halted':
+      return false;
+    default:
+      return serverOnDiskFreed(server, event, effects);
+  }
+}
+
+function dispatchSnapshotSaved(server: Server, event: SnapshotSaved, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'halted':
+      return false;
+    default:
+      return serverOnSnapshotSaved(server, event, effects);
+  }
+}
+
+function dispatchSnapshotFailed(server: Server, event: SnapshotFailed, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'halted':
+      return false;
+    default:
+      return serverOnSnapshotFailed(server, event, effects);
+  }
+}
+
+function dispatchCompactionRequested(
+  server: Server,
+  event: CompactionRequested,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'halted':
+      return false;
+    default:
+      return serverOnCompactionRequested(server, event, effects);
+  }
+}
+
+function dispatchElectionRequested(
+  server: Server,
+  event: ElectionRequested,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'follower.silent':
+      return followerOnElectionRequested(server, event, effects);
+    case 'follower.hearing':
+      return followerHearingOnElectionRequested(server, event, effects);
+    case 'preCandidate':
+      return preCandidateOnElectionRequested(server, event, effects);
+    case 'candidate.volunteer':
+    case 'candidate.nominee':
+      return candidateOnElectionRequested(server, event, effects);
+    case 'leader.supported.heartbeat':
+    case 'leader.supported.transferring.heartbeat':
+      return leaderOnElectionRequested(server, event, effects);
+    default:
+      return false;
+  }
+}
+
+function dispatchHeartbeatRequested(
+  server: Server,
+  event: HeartbeatRequested,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'leader.supported.heartbeat':
+      return leaderSupportedHeartbeatOnHeartbeatRequested(server, event, effects);
+    case 'leader.supported.transferring.heartbeat':
+      return leaderSupportedTransferringHeartbeatOnHeartbeatRequested(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnHeartbeatRequested(server, event, effects);
+  }
+}
+
+function dispatchPeerUnreachable(server: Server, event: PeerUnreachable, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'leader.supported.heartbeat':
+    case 'leader.supported.transferring.heartbeat':
+      return leaderOnPeerUnreachable(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnPeerUnreachable(server, event, effects);
+  }
+}
+
+function dispatchPeerGone(server: Server, event: PeerGone, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'follower.hearing':
+      return followerHearingOnPeerGone(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnPeerGone(server, event, effects);
+  }
+}
+
+function dispatchFollowerTimeout(server: Server, event: FollowerTimeout, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'leader.supported.heartbeat':
+    case 'leader.supported.transferring.heartbeat':
+      return leaderOnFollowerTimeout(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnFollowerTimeout(server, event, effects);
+  }
+}
+
+function dispatchAfterElectionTimeout(server: Server, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'follower.silent':
+    case 'follower.hearing':
+      return followerAfterElectionTimeout(server, effects);
+    case 'preCandidate':
+      return preCandidateAfterElectionTimeout(server, effects);
+    case 'candidate.volunteer':
+    case 'candidate.nominee':
+      return candidateAfterElectionTimeout(server, effects);
+    default:
+      return false;
+  }
+}
+
+function dispatchAfterMinimumElectionTimeout(server: Server, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'follower.hearing':
+      return followerHearingAfterMinimumElectionTimeout(server, effects);
+    case 'leader.supported.heartbeat':
+    case 'leader.supported.transferring.heartbeat':
+      return leaderSupportedAfterMinimumElectionTimeout(server, effects);
+    default:
+      return false;
+  }
+}
+
+function dispatchAfterHeartbeatInterval(server: Server, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'leader.supported.heartbeat':
+      return leaderSupportedHeartbeatAfterHeartbeatInterval(server, effects);
+    case 'leader.supported.transferring.heartbeat':
+      return leaderSupportedTransferringHeartbeatAfterHeartbeatInterval(server, effects);
+    default:
+      return false;
   }
 }

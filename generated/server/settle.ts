@@ -2,8 +2,7 @@
 // Do not edit: change the source and run `npm run generate`.
 
 import { candidateAlways } from './candidate.ts';
-import { leaderAlways } from './leader.ts';
-import { leaderSupportedTransferringAlways } from './leader-2.ts';
+import { leaderAlways, leaderSupportedTransferringAlways } from './leader.ts';
 import { preCandidateAlways } from './pre-candidate.ts';
 import type { ConnectedEffects, Server, Settling } from './role.ts';
 import { serverAlways } from './server.ts';

@@ -26,7 +26,6 @@ const exceptions = [
   '*.ndjson',
   'coverage.html',
   '{accepted-differences,violations}.txt',
-  'leader-2.ts',
   // Data directories, and what is in them.
   'data',
   'data/*',

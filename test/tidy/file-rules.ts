@@ -71,8 +71,9 @@ const oneEnvironment: FileRule = ({ path, text }) => {
 
 const longest = 700;
 
+/** A generated file is as long as its part of the chart makes it. */
 const size: FileRule = ({ path, text }) => {
-  if (!isTypeScript(path) || isCompiledElsewhere(path)) return [];
+  if (!isTypeScript(path) || isCompiledElsewhere(path) || path.startsWith('generated/')) return [];
   const count = text.split('\n').length - 1;
   return count <= longest ? [] : [`${count} lines: the limit is ${longest}`];
 };

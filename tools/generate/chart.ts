@@ -130,8 +130,6 @@ export interface Chart {
   parent: Chart | undefined;
   /** The child machines. The parent's state holds one instance of each child machine per id. */
   children: readonly Chart[];
-  /** The new file of each generated function that was moved because its file was too long. */
-  movedTo: ReadonlyMap<string, string>;
 }
 
 /** The names of all actions, including entry and exit actions. */

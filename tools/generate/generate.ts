@@ -31,7 +31,6 @@ import type { GeneratedFile } from './printer.ts';
 import { type ReadChart, readChart } from './read-chart.ts';
 import { Refusals } from './refusal.ts';
 import { SpecSource } from './spec-source.ts';
-import { moveFunctions } from './split-files.ts';
 import { generatedProblems, type TypeProblem } from './type-check.ts';
 
 /** Generates further files from the specification. */
@@ -57,12 +56,7 @@ export async function generate(
   areTyped: (files: readonly GeneratedFile[]) => boolean = () => false,
   Source = SpecSource,
 ): Promise<readonly GeneratedFile[]> {
-  const source = new Source(root);
-  const charts = await readCharts(source);
-  const others = await emitOthers(source, charts, emitters);
-  let files: readonly GeneratedFile[];
-  do files = format([...print(charts), ...others]);
-  while (moveFunctions(charts, files));
+  const files = format(await translate(new Source(root), emitters));
   const problems = areTyped(files) ? [] : await generatedProblems(root, files);
   if (problems.length > 0) throw new GeneratedCodeIsWrong(problems);
   return [...files].sort((one, other) => (one.path < other.path ? -1 : 1));
@@ -77,20 +71,14 @@ export async function translate(
   emitters: readonly Emitter[] = [],
 ): Promise<readonly GeneratedFile[]> {
   const charts = await readCharts(source);
-  return [...print(charts), ...(await emitOthers(source, charts, emitters))];
-}
-
-function print(charts: readonly Chart[]): readonly GeneratedFile[] {
+  const others = await Promise.all(emitters.map((emit) => emit(source, charts)));
   return [
     ...charts.flatMap(emitChart),
     ...emitShared(charts),
     emitChartDigests(charts),
     emitTransitions(charts),
+    ...others.flat(),
   ];
-}
-
-async function emitOthers(source: SpecSource, charts: readonly Chart[], emitters: readonly Emitter[]) {
-  return (await Promise.all(emitters.map((emit) => emit(source, charts)))).flat();
 }
 
 /** Reads and checks all machines. Throws ChartRefused if one has an error. */
@@ -154,7 +142,7 @@ function emitChart(chart: Chart): readonly GeneratedFile[] {
     emitRole(chart),
     ...emitEnterExit(chart),
     ...emitHandlers(chart),
-    ...emitDispatch(chart),
+    emitDispatch(chart),
     ...emitSettle(chart),
     ...emitChildCommands(chart),
     ...emitConnect(chart),

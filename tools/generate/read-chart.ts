@@ -74,7 +74,6 @@ export function readChart(
     childOf: readChildOf(machine, syntax, refusals),
     parent: undefined,
     children: [],
-    movedTo: new Map(),
   };
   return { chart, machine, syntax, hasAllPaths: reader.hasAllPaths };
 }

@@ -12,15 +12,12 @@ import { branchType } from './emit-shared.ts';
 import { groupBy } from './group-by.ts';
 import { fileNameOf, kebab, namesOf } from './names.ts';
 
-/** Keeps each generated file below 600 lines, given that most branches take 11 lines. */
-const MAX_BRANCHES = 45;
-
 export function emitBranches(chart: Chart): readonly GeneratedFile[] {
   const names = namesOf(chart);
   const table = new Printer(`${kebab(chart.name)}/branches.ts`, chart.source, ['branches']);
-  const parts = groupBy(chart.branches, (branch) => fileNameOf(chart, branch.source)).flatMap(partsOfTable);
-  const children = parts.map(({ branches, suffix }) => {
-    const file = `${fileNameOf(chart, (branches[0] as Branch).source)}-branches${suffix}`;
+  const parts = groupBy(chart.branches, (branch) => fileNameOf(chart, branch.source));
+  const children = parts.map((branches) => {
+    const file = `${fileNameOf(chart, (branches[0] as Branch).source)}-branches`;
     const name = file.replace(/-([a-z\d])/g, (_, letter: string) => letter.toUpperCase());
     const printer = new Printer(`${kebab(chart.name)}/${file}.ts`, chart.source, [name]);
     printer.print(`export const ${name}: readonly Omit<${printer.type(branchType)}, 'number'>[] = [`);
@@ -54,14 +51,6 @@ function emitNumbers(chart: Chart): GeneratedFile {
     '',
   );
   return printer.file();
-}
-
-function partsOfTable(branches: readonly Branch[]) {
-  const count = Math.ceil(branches.length / MAX_BRANCHES);
-  return Array.from({ length: count }, (_, part) => ({
-    branches: branches.slice(part * MAX_BRANCHES, (part + 1) * MAX_BRANCHES),
-    suffix: part === 0 ? '' : `-${part + 1}`,
-  }));
 }
 
 function entryOf(branch: Branch): string {

@@ -12,25 +12,22 @@ import {
   timersOf,
 } from '../chart.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
-import { FunctionFiles } from './function-files.ts';
 import { groupBy } from './group-by.ts';
 import { kebab, namesOf } from './names.ts';
 import { argumentsOf, parametersOf, printFunction } from './print-function.ts';
 
-export function emitDispatch(chart: Chart): readonly GeneratedFile[] {
+export function emitDispatch(chart: Chart): GeneratedFile {
   const names = namesOf(chart);
   const triggers = triggersOf(chart);
-  const dispatchTimeout = { name: 'dispatchTimeout', file: names.dispatch.file };
-  const files = new FunctionFiles(chart, [
-    names.dispatch,
-    dispatchTimeout,
-    ...triggers.map((trigger) => names.dispatcher(trigger)),
+  const printer = new Printer(`${kebab(chart.name)}/dispatch.ts`, chart.source, [
+    names.dispatch.name,
+    'dispatchTimeout',
+    ...triggers.map((trigger) => names.dispatcher(trigger).name),
   ]);
-  const printer = files.printerOf(names.dispatch);
   printDispatch(chart, printer);
   if (chart.parent !== undefined) printDispatchTimeout(chart, printer);
-  for (const trigger of triggers) printByRole(chart, files.printerOf(names.dispatcher(trigger)), trigger);
-  return files.all();
+  for (const trigger of triggers) printByRole(chart, printer, trigger);
+  return printer.file();
 }
 
 /** Returns no file if the chart has no eventless transitions. */
@@ -114,11 +111,9 @@ function printSettleOnce(chart: Chart, printer: Printer): void {
 
 function printByRole(chart: Chart, printer: Printer, trigger: Trigger): void {
   const event = chart.events.find(({ name }) => trigger.kind === 'on' && name === trigger.event);
-  const { dispatch, dispatcher } = namesOf(chart);
-  const { name, file } = dispatcher(trigger);
   printFunction(printer, {
-    name,
-    isPrivate: file === dispatch.file,
+    name: namesOf(chart).dispatcher(trigger).name,
+    isPrivate: true,
     parameters: parametersOf(
       chart,
       printer,

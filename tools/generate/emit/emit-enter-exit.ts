@@ -2,10 +2,9 @@
 
 import { type Chart, type ChartState, leavesOf, lineage, titleOf } from '../chart.ts';
 import type { Plan } from '../exits-and-entries.ts';
-import type { GeneratedFile, Printer } from '../printer.ts';
-import { FunctionFiles } from './function-files.ts';
+import { type GeneratedFile, Printer } from '../printer.ts';
 import { groupBy } from './group-by.ts';
-import { type Names, namesOf } from './names.ts';
+import { kebab, type Names, namesOf } from './names.ts';
 import { argumentsOf, callAction, idAfter, parametersOf, printFunction } from './print-function.ts';
 
 export function emitEnterExit(chart: Chart): readonly GeneratedFile[] {
@@ -14,18 +13,17 @@ export function emitEnterExit(chart: Chart): readonly GeneratedFile[] {
   const left = chart.states.filter(hasExit);
   const inside = statesWithDynamicExit(chart);
   if (entered.length + left.length === 0) return [];
-  const files = new FunctionFiles(chart, [
-    ...entered.map((state) => names.enter(state)),
-    ...left.map((state) => names.exit(state)),
-    ...inside.map((state) => names.exitInside(state)),
+  const printer = new Printer(`${kebab(chart.name)}/enter-exit.ts`, chart.source, [
+    ...entered.map((state) => names.enter(state).name),
+    ...left.map((state) => names.exit(state).name),
+    ...inside.map((state) => names.exitInside(state).name),
   ]);
   for (const state of chart.states) {
-    if (hasEntry(state)) printEntry(chart, names, files.printerOf(names.enter(state)), state);
-    if (hasExit(state)) printExit(chart, names, files.printerOf(names.exit(state)), state);
-    if (inside.includes(state))
-      printExitInside(chart, names, files.printerOf(names.exitInside(state)), state);
+    if (hasEntry(state)) printEntry(chart, names, printer, state);
+    if (hasExit(state)) printExit(chart, names, printer, state);
+    if (inside.includes(state)) printExitInside(chart, names, printer, state);
   }
-  return files.all();
+  return [printer.file()];
 }
 
 export function hasEntry(state: ChartState): boolean {

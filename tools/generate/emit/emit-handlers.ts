@@ -8,9 +8,8 @@ import { type Branch, type BranchList, type Chart, lineage, nearestList } from '
 import { coverAllCases } from '../guard-cases.ts';
 import { type GeneratedFile, type Importable, Printer } from '../printer.ts';
 import { cite } from './emit-enter-exit.ts';
-import { FunctionFiles } from './function-files.ts';
 import { groupBy } from './group-by.ts';
-import { fileNameOf, namesOf } from './names.ts';
+import { fileNameOf, kebab, namesOf } from './names.ts';
 import { printBranch } from './print-branch.ts';
 import { argumentsOf, parametersOf, printFunction } from './print-function.ts';
 
@@ -24,16 +23,14 @@ interface Handler {
 }
 
 export function emitHandlers(chart: Chart): readonly GeneratedFile[] {
-  const files = groupBy(chart.states, (state) => fileNameOf(chart, state));
-  const handlers = files.flatMap((states) =>
-    states.flatMap(({ lists }) => lists.flatMap((list) => handlersOf(chart, list))),
-  );
-  const printed = new FunctionFiles(
-    chart,
-    handlers.map(({ symbol }) => symbol),
-  );
-  for (const handler of handlers) printHandler(chart, printed.printerOf(handler.symbol), handler);
-  return printed.all();
+  const handlers = chart.states.flatMap(({ lists }) => lists.flatMap((list) => handlersOf(chart, list)));
+  return groupBy(handlers, ({ symbol }) => symbol.file).map((own) => {
+    const path = `${kebab(chart.name)}/${fileNameOf(chart, (own[0] as Handler).list.source)}.ts`;
+    const declared = own.map(({ symbol }) => symbol.name);
+    const printer = new Printer(path, chart.source, declared);
+    for (const handler of own) printHandler(chart, printer, handler);
+    return printer.file();
+  });
 }
 
 function handlersOf(chart: Chart, list: BranchList): readonly Handler[] {

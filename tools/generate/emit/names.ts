@@ -9,10 +9,7 @@ export function namesOf(chart: Chart) {
   const folder = kebab(chart.name);
   const type = pascal(chart.name);
   const file = (name: string) => `generated/${folder}/${name}.ts`;
-  const inFile = (preferred: string, name: string): Importable => ({
-    name,
-    file: file(chart.movedTo.get(name) ?? preferred),
-  });
+  const inFile = (base: string, name: string): Importable => ({ name, file: file(base) });
   const inRole = (name: string) => inFile('role', name);
   const inEnterExit = (name: string) => inFile('enter-exit', name);
   const camel = (state: ChartState) => (state.path === '' ? chart.name : camelPath(state.path));

@@ -191,7 +191,13 @@ export class SimulatedFiles extends MemoryFiles {
     const { lostWrites } = world.plan.faultRates;
     const drawLoss = () => ({ all: 1, none: 0, any: random.pick([0, 0.02, 0.5, 1]) })[lostWrites];
     const directories = new Set([...this.names.keys(), ...syncedNames.keys()].map(dirname));
-    for (const directory of directories) if (!random.chance(drawLoss())) this.#syncNames(directory);
+    // A renamed directory has kept its entries, so none of them is deleted under its former name.
+    const present = new Set(this.names.values());
+    const isRenamed = (path: string) =>
+      !this.exists(path) && present.has(syncedNames.get(path) as MemoryFile);
+    const renamed = new Set([...directories].filter(isRenamed));
+    for (const directory of directories)
+      if (!random.chance(drawLoss()) && !renamed.has(directory)) this.#syncNames(directory);
     for (const path of [...syncedNames.keys()].sort()) {
       if (dirname(path) !== parse(path).root && !syncedNames.has(dirname(path))) syncedNames.delete(path);
       else this.#tear(syncedNames.get(path) as MemoryFile, drawLoss());

@@ -36,8 +36,7 @@ export async function run(options: Run): Promise<0 | 1> {
     const lines = differenceLines(isCheck ? differences(folder, files) : writeFiles(folder, files), isCheck);
     for (const line of lines) print(line);
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
-    if (!isCheck)
-      print(`Generated ${files.length} files in ${seconds} s, ${lines.length || 'none'} of them different.`);
+    if (!isCheck) print(`generated/ is up to date: ${files.length} files, in ${seconds} s.`);
     if (unfinished !== '') print(`Before a commit:\n${unfinished}`);
     if (!isCheck || lines.length === 0) return 0;
     print('generated/ does not match spec/. Run `npm run generate` and commit the result.');

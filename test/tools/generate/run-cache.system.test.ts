@@ -132,7 +132,7 @@ describe('a run with a cache', () => {
       root: fixture.root,
       isCheck,
       emitters: [emitter],
-      print: (line) => lines.push(line.replace(/ in [\d.]+ s/, '')),
+      print: (line) => lines.push(line.replace(/, in [\d.]+ s/, '')),
       cache: new RunCache(fixture.root),
     });
     return { exitCode, lines, hasWorked };
@@ -150,7 +150,7 @@ describe('a run with a cache', () => {
     expect(checkAfterWrite).toEqual({ exitCode: 0, lines: [], hasWorked: false });
     expect(writeAfterCheck).toEqual({
       exitCode: 0,
-      lines: [expect.stringMatching(/^Generated \d+ files, none of them different\.$/)],
+      lines: [expect.stringMatching(/^generated\/ is up to date: \d+ files\.$/)],
       hasWorked: false,
     });
   });

@@ -13,7 +13,7 @@ beforeAll(async () => {
 
 // It comes first, so the others show that the watcher recovers.
 it('an error in loading the chart is reported with its line', async () => {
-  const output = await watched.save(`${unedited}JSON.parse('{');\n`, /Fix|Generated/);
+  const output = await watched.save(`${unedited}JSON.parse('{');\n`, /Fix|is up to date/);
 
   expect(output).toContain(`${CHART}:${unedited.split('\n').length}`);
 });

@@ -25,6 +25,8 @@ export class SpecWatch {
   #sources: Readonly<Record<string, string>>;
   #latest: SpecEdit | null = null;
   #abort = new AbortController();
+  /** What the generator has written for saves that were cancelled before their report. */
+  readonly #unreported = new Set<string>();
   /** Resolves when the last check has finished and its processes have exited. Never rejects. */
   #checking: Promise<unknown>;
 
@@ -98,15 +100,23 @@ export class SpecWatch {
 
   async #check(signal: AbortSignal, report: Report): Promise<void> {
     const root = this.#root;
-    const { isSuccess, stdout: output } = await this.#generator.run('generate', signal);
+    const { isSuccess, stdout } = await this.#generator.run('generate', signal);
+    const written = /^\w+ generated\/.*\n/gm;
+    for (const line of stdout.match(written) ?? []) this.#unreported.add(line);
     signal.throwIfAborted();
-    if (!isSuccess) return report({ status: 'invalid', output });
+    if (!isSuccess) return report({ status: 'invalid', output: stdout });
     const [build, pathTests, firstSearch] = await Promise.all([
       buildSpec(root),
       bundleProgram(root, PATH_TESTS),
       bundleProgram(root, 'tools/inspect/watch/first-verdict.ts'),
     ]);
-    report({ status: 'verifying', output, build });
+    signal.throwIfAborted();
+    report({
+      status: 'verifying',
+      output: [...this.#unreported, stdout.replace(written, '')].join(''),
+      build,
+    });
+    this.#unreported.clear();
     const paths = runTool(root, [pathTests], signal).then(({ isSuccess, stdout, stderr }) =>
       report({ paths: isSuccess ? stdout : `✕ The path tests could not run.\n${stderr}` }),
     );

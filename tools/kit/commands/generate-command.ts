@@ -60,8 +60,7 @@ function report({ files, refusals, notes, ...difference }: GenerateResult, check
   }
   const lines = differenceLines(difference, check);
   for (const line of check ? lines : [...lines, ...notes]) console.log(line);
-  const written = lines.length - difference.stale.length;
-  if (!check) console.log(`Generated ${files.length} files, ${written || 'none'} of them different.`);
+  if (!check) console.log(`generated/ is up to date: ${files.length} files.`);
   else if (lines.length > 0) console.log('generated/ does not match spec/. Run `npm run generate`.');
   return check && lines.length > 0 ? 1 : 0;
 }

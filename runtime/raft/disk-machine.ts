@@ -159,11 +159,17 @@ class GuardedFiles implements MachineFiles {
       return { write, finish: ignore, abandon: ignore };
     }
     const sink = this.#machine.restore();
-    const abandon = () => quietly(() => sink.abandon());
+    let isFinished = false;
+    // The node abandons every sink in the end. After `finish`, the received files are the state.
+    const abandon = () => isFinished || quietly(() => sink.abandon());
     this.#verify = () => sink.verify?.();
     return {
       write: (chunk) => sink.write(chunk),
-      finish: () => sink.finish(),
+      finish: () => {
+        const result = sink.finish();
+        isFinished = true;
+        return result;
+      },
       abandon: () => {
         // The node may stop just before `verify`, or while that still uses the files.
         this.#verify = () => Promise.reject(new Error('the restore was abandoned'));

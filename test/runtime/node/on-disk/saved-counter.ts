@@ -15,6 +15,7 @@ export class SavedCounter implements DiskMachine {
   count = 0;
   applied = 0;
   restores = 0;
+  abandons = 0;
   readBytes = 0;
   receivedBytes = 0;
   /** The most commands that one save has covered. */
@@ -70,7 +71,9 @@ export class SavedCounter implements DiskMachine {
         this.count = Number(text);
         Object.assign(this.file, { id: 1, count: this.count });
       },
-      abandon: () => undefined,
+      abandon: () => {
+        this.abandons += 1;
+      },
     };
   }
 

@@ -104,6 +104,15 @@ it('a follower with a slow disk has only a window of chunks in memory, and gets 
   expect(n1.counter.readBytes).toBeLessThan(1.2 * FILE_BYTES);
 });
 
+it('a restore that has finished is not abandoned, which could delete the new files', async () => {
+  const { n3, pass } = await beforeTransfer();
+
+  await n3.start();
+  await pass(10_000);
+
+  expect(n3.counter).toMatchObject({ restores: 1, abandons: 0 });
+});
+
 it('a transfer slows the writers down, so that the next save stays within the limit', async () => {
   const { n1, n3, problems, pass, add } = await beforeTransfer();
   await n3.start();

@@ -1,6 +1,6 @@
 /** The SQLite machine of docs/library/on-disk.md keeps the contract of that page. */
 
-import { cpSync, readFileSync, truncateSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
@@ -63,6 +63,21 @@ it('a start completes a save that was interrupted after its commit', async () =>
 
   expect(id).toBe(7);
   expect(saved().includes('Barbara')).toBe(true);
+});
+
+it.each(['state.sqlite', 'state.sqlite-wal'])('a save fails if %s has been deleted', async (name) => {
+  const { machine, directory, apply } = await savedWith('Ann');
+  apply('openAccount', 'Bob', 1);
+
+  rmSync(join(directory, name));
+
+  await expect(machine.save(7)).rejects.toThrow(/lacks the save|I\/O error/);
+});
+
+it('a version without a definition is refused by its number', async () => {
+  const { machine } = await open();
+
+  expect(() => machine.onVersion?.(2)).toThrow('Version 2 has no definition');
 });
 
 it('queries run throughout a save', async () => {

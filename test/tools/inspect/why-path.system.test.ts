@@ -102,6 +102,7 @@ describe('the attempts of a step', () => {
     [['event.voteGranted=true'], 'voteIsGranted', 'yes', ''],
     [['state.diskIsFull=false'], 'diskHasRoom', '', 'disk is full: no'],
     [['state.votesGranted={n2, n1}', 'state.configuration.voters=[n1, n2, n3]'], '', '', 'n1, n2: 2 of 3'],
+    [['event.uptimeMs=21952.392', 'state.leaseWish=no'], '', 'uptime 22 s', 'not been asked for a lease'],
     [['event.index=3', 'event.term=2', 'state.durableIndex=1'], '', 'index 3; term 2', 'durable index 1'],
   ])('name a value only if the guard does not: %j', (reads, guard, event, server) => {
     const values = reads.map((read) => {

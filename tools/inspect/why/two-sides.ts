@@ -57,8 +57,8 @@ function sideText(values: readonly Value[], guard: string): string {
   return shown
     .map(({ name, text, of }) => {
       const isTruth = text === 'yes' || text === 'no';
-      // A value such as 'n2' is clear without a label, but a number or a boolean is not.
-      const isClear = !isTruth && !/^([\d,]+|none)$/.test(text);
+      // A value such as 'n2' is clear without a label, but a number, a time or a boolean is not.
+      const isClear = !isTruth && !/^([\d,.]+( m?s)?|none)$/.test(text);
       const [kind = ''] = isTruth ? [name] : spacedName(name).split(' ').slice(-1);
       if (name === '' || (values.length === 1 && (isClear || names(guard, kind)))) return text;
       return `${spacedName(name)}${of === '' ? '' : ` of ${of}`}${isTruth ? ':' : ''} ${text}`;
@@ -138,6 +138,12 @@ const words: Readonly<Record<string, string>> = {
   false: 'no',
 };
 
+const leaseWishes: Readonly<Record<string, string>> = {
+  yes: 'been asked for a lease',
+  no: 'not been asked for a lease',
+  unknown: 'perhaps been asked for a lease',
+};
+
 /** Null for values that add nothing, because the server and its members are already on screen. */
 function valueIn({ path, value }: Read): Value | null {
   const [, index, entryField] = /\.log\[index (\d+)\]\.(\w+)$/.exec(path) ?? [];
@@ -172,6 +178,7 @@ function itemValue(list: string, name: string, value: string): Value | null {
 
 /** 'maxInFlightBytes 1000000' becomes 'limit 1 MB'. */
 function measured(name: string, value: string): Value {
+  if (name === 'leaseWish') return named('', leaseWishes[value] ?? value);
   const [, limit = '', unit = ''] = /^(max)?\w*?(bytes|entries|messages|ms)$/i.exec(name) ?? [];
   if (/^\d+(\.\d+)?$/.test(value) && unit !== '')
     return named(
@@ -186,7 +193,9 @@ function measured(name: string, value: string): Value {
 function amount(count: number, unit: string): string {
   if (unit === 'bytes' && count >= 10_000)
     return count >= 1_000_000 ? `${rounded(count / 1_000_000)} MB` : `${rounded(count / 1000)} kB`;
-  return `${count.toLocaleString('en')} ${count === 1 && unit !== 'ms' ? singular(unit) : unit}`;
+  if (unit === 'ms')
+    return count >= 10_000 ? `${rounded(count / 1000)} s` : `${Math.round(count).toLocaleString('en')} ms`;
+  return `${count.toLocaleString('en')} ${count === 1 ? singular(unit) : unit}`;
 }
 
 const rounded = (count: number) => Math.round(count * 10) / 10;

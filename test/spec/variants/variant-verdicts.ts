@@ -18,7 +18,9 @@ export function describeVerdicts(names: readonly string[]): void {
     afterAll(() => planter.close());
     const planted = plantedEdits.filter(({ id }) => names.includes(id));
 
-    it.each(planted)('$id $name', async (edit) => {
+    it.for(planted)('$id $name', async (edit, { skip }) => {
+      const notice = edit.staleNotice?.() ?? null;
+      if (notice !== null) skip(notice);
       const isSafe = edit.verdict.startsWith('safe');
       const phases = isSafe ? SAFE_PHASES : SEARCH_PHASES;
       const search = await planter.plant(edit);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ruleProblems } from '../../../tools/generate/type-check.ts';
 import { SpecCopy } from '../../../tools/verification/bugs/spec-copy.ts';
-import { readVariants } from '../../../tools/verification/bugs/variants.ts';
+import { readVariants, staleNotice } from '../../../tools/verification/bugs/variants.ts';
 import { describeVerdicts, SAMPLE } from './variant-verdicts.ts';
 
 const folder = join(import.meta.dirname, '../../../spec/variants');
@@ -41,10 +41,12 @@ describe('the pages list every patch:', () => {
   });
 });
 
-it('the rules of every variant compile', async () => {
+// A stale patch is no fault of the edit that has made it so. CI counts the skipped test as failed.
+it('the rules of every variant compile', async ({ skip }) => {
+  const notices = readVariants().flatMap((variant) => staleNotice(variant) ?? []);
   const copy = new SpecCopy();
   try {
-    for (const { name, patch } of readVariants()) {
+    for (const { name, patch } of readVariants().filter((variant) => staleNotice(variant) === null)) {
       copy.apply(patch);
       expect(await ruleProblems(copy.folder), name).toEqual([]);
       copy.restore();
@@ -52,6 +54,13 @@ it('the rules of every variant compile', async () => {
   } finally {
     copy.remove();
   }
+  skip(notices.length > 0, notices.join('\n'));
+});
+
+it('a patch that does not apply gets a notice', () => {
+  const variant = { name: 'stale', patch: 'spec/variants/README.md', verdict: 'unsafe' } as const;
+
+  expect(staleNotice(variant)).toContain('stale no longer applies');
 });
 
 it('the sample names only existing variants', () => {

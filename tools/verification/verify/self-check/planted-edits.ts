@@ -9,7 +9,7 @@ import type { Overlay } from '../../bugs/bundle.ts';
 import { changesOf, type KnownBug, textsWith } from '../../bugs/known-bug.ts';
 import { touchesChart, withGenerated } from '../../bugs/regenerate.ts';
 import type { SpecCopy } from '../../bugs/spec-copy.ts';
-import { readVariants, type Variant } from '../../bugs/variants.ts';
+import { readVariants, staleNotice, type Variant } from '../../bugs/variants.ts';
 import type { Severity } from '../../search/finding.ts';
 
 export interface PlantedEdit {
@@ -19,6 +19,8 @@ export interface PlantedEdit {
   readonly verdict: Variant['verdict'];
   /** Why the search cannot detect the edit. */
   readonly reason?: string | undefined;
+  /** Why the edit cannot be planted in the present spec, or null. */
+  readonly staleNotice?: () => string | null;
   /** Applies the edit to the copy. Returns the changed files, including regenerated ones. */
   readonly plant: (copy: SpecCopy) => Promise<Overlay>;
 }
@@ -49,11 +51,12 @@ const unedited: PlantedEdit = {
   plant: async () => ({}),
 };
 
-const plantedVariant = ({ name, patch, verdict }: Variant): PlantedEdit => ({
-  id: name,
-  name: `(${verdict})`,
-  verdict,
-  plant: (copy) => withGenerated(copy.apply(patch)),
+const plantedVariant = (variant: Variant): PlantedEdit => ({
+  id: variant.name,
+  name: `(${variant.verdict})`,
+  verdict: variant.verdict,
+  staleNotice: () => staleNotice(variant),
+  plant: (copy) => withGenerated(copy.apply(variant.patch)),
 });
 
 export const plantedBug = (bug: KnownBug): PlantedEdit => ({

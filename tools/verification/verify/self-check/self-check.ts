@@ -26,8 +26,13 @@ const startWorker = () =>
 
 /** Returns true if the search finds every bug that it should, and reports nothing for safe edits. */
 export async function selfCheck(json: boolean): Promise<boolean> {
-  const tasks: EditTask[] = plantedEdits.map((_, index) => ({
-    index,
+  const planted = plantedEdits.filter((edit) => {
+    const notice = edit.staleNotice?.() ?? null;
+    if (notice !== null) console.error(notice);
+    return notice === null;
+  });
+  const tasks: EditTask[] = planted.map((edit) => ({
+    index: plantedEdits.indexOf(edit),
     plans: [...searchesOfTree, ...searchesNear('edit')],
   }));
   const status = new StatusLine();
@@ -37,7 +42,7 @@ export async function selfCheck(json: boolean): Promise<boolean> {
     onResult: (done) => status.show(`${done} of ${tasks.length} edits searched`),
   });
   status.clear();
-  const edits = plantedEdits.map((edit, index) => judged(edit, found[index] as SearchedEdit));
+  const edits = planted.map((edit, index) => judged(edit, found[index] as SearchedEdit));
   const isPassed = edits.every(({ judgement }) => judgement !== 'missed' && judgement !== 'false alarm');
   const notPlanted = otherBugs.map(({ id, name }) => ({ id, name }));
   if (json) console.log(JSON.stringify({ isPassed, edits, notPlanted }));

@@ -1,5 +1,7 @@
 /** What a file must be like, each rule with the reason that a reader needs. */
 
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { SourceFile, Violation } from './source-file.ts';
 
 /** Returns the text of what is wrong, or null. */
@@ -150,7 +152,36 @@ const anyBundle: FileRule = ({ path, text }) => {
   return isUsed ? ['import.meta is empty in a CommonJS bundle: use runtime/node/module-file.ts'] : [];
 };
 
+/** The paths of the states that may get substates: all but the final ones. */
+function growingStates({ states = {} }: ChartJson, prefix = ''): string[] {
+  return Object.entries(states).flatMap(([name, state]) =>
+    state.type === 'final' ? [] : [prefix + name, ...growingStates(state, `${prefix}${name}.`)],
+  );
+}
+
+interface ChartJson {
+  readonly type?: string;
+  readonly states?: Readonly<Record<string, ChartJson>>;
+}
+
+const exported = join(import.meta.dirname, '../../generated/xstate');
+const chartStates = readdirSync(exported)
+  .filter((name) => name.endsWith('.json'))
+  .flatMap((name) => growingStates(JSON.parse(readFileSync(join(exported, name), 'utf8'))));
+
+/** Here, `role` is the first segment of the path, or what a member tells its clients. */
+const hasOwnRoles = /^(tools\/(inspect|command-line)|runtime\/node\/clients)\//;
+
+const anySubstate: FileRule = ({ path, text }) => {
+  if (!/^(spec|runtime|tools)\/.*\.ts$/.test(path) || path.startsWith('tools/verification/bugs/')) return [];
+  return [...withoutComments(text).matchAll(/(\w*) [=!]== '([\w.]+)'/g)]
+    .filter(([, left, name = '']) => name.includes('.') || (left === 'role' && !hasOwnRoles.test(path)))
+    .filter(([, , name = '']) => chartStates.includes(name))
+    .map(([found]) => `"${found}" changes its result if that state gets a substate: use startsWith`);
+};
+
 const rules = [
+  anySubstate,
   anyBundle,
   anyRealm,
   purity,

@@ -100,6 +100,7 @@ describe('a planted violation is found:', () => {
     ['test/a.test.ts', "it('waits', { retry: 3 }, () => {});"],
     ['test/a.test.ts', 'await vi.waitFor(() => expect(calls).toBe(1));'],
     ['test/a.test.ts', 'await expect.poll(count, { timeout: 5000 }).toBe(1);'],
+    ['spec/timers.ts', "const hasGivenUp = state.role === 'preCandidate';"],
     ['spec/rules/a.ts', 'export function grantVote() {}'],
     ['spec/rules/a.ts', '// Because.\nexport function grantVote() {}'],
     ['README.md', `See ${['', 'home', 'user', 'notes'].join('/')}.`],

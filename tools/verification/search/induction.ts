@@ -14,6 +14,7 @@ import { takePhase } from './phases.ts';
 import { drawRound } from './rounds.ts';
 import { RunEffects } from './run-effects.ts';
 import { leads } from './safety-checker.ts';
+import type { SearchedServer } from './searched-server.ts';
 
 export interface InductionResult {
   /** The number of changed states, and of those in which all lemmas held. */
@@ -40,6 +41,8 @@ export function testInduction(core: ServerCore, mayContinue: (runs: number) => b
     const { settings, eventMix } = drawRound(random);
     const observer = new LemmaChecker();
     const run = Run.start(settings, { core, effects: new RunEffects(), observer });
+    // Every server starts as a silent follower, in whatever substate the chart gives it.
+    const silentRole = (run.servers[0] as SearchedServer).live.role;
     const violationAfter = (phases: number) => {
       const violation = () => observer.brokenLemma ?? run.safety.violation;
       for (let rest = phases; rest > 0 && violation() === null; rest -= 1) takePhase(run, random, eventMix);
@@ -52,9 +55,10 @@ export function testInduction(core: ServerCore, mayContinue: (runs: number) => b
       );
     const leader = run.servers.find(({ live }) => leads(live));
     const server = leader !== undefined && random.chance(0.6) ? leader : random.pick(run.servers);
-    const [field, apply] = random.pick([
-      ...changesOf(server.live, '', random.pick(run.servers).live.id, random),
-    ]);
+    const changes = [...changesOf(server.live, '', random.pick(run.servers).live.id, random)];
+    if (server.live.role.startsWith('follower.hearing'))
+      changes.push(['role', () => Object.assign(server.live, { role: silentRole })]);
+    const [field, apply] = random.pick(changes);
     apply();
     observer.stepped(run, { server, event: NO_EVENT, sent: [], effects: new RunEffects() });
     if (observer.brokenLemma !== null) continue;
@@ -86,5 +90,5 @@ function otherValue(name: string, value: unknown, id: string, random: SeededRand
     return value >= distance && random.chance(0.5) ? value - distance : value + distance;
   if (typeof value === 'boolean') return !value;
   if (name === 'votedFor' || name === 'leaderId') return value === id ? null : id;
-  return value === 'follower.hearing' ? 'follower.silent' : undefined;
+  return undefined;
 }

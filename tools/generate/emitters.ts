@@ -2,7 +2,7 @@
 
 import { emitCharts } from './chart/emit-chart.ts';
 import { emitCodec } from './codec/emit-codec.ts';
-import { emitEventFields } from './emit/emit-event-fields.ts';
+import { emitEventFields, emitStateFields } from './emit/emit-event-fields.ts';
 import { emitVocabularies } from './emit/emit-vocabulary.ts';
 import { emitExports } from './emit-stately.ts';
 import type { Emitter } from './generate.ts';
@@ -11,7 +11,7 @@ import { emitSpecDigest } from './spec-digest.ts';
 export const emitters: readonly Emitter[] = [
   async (source) => emitCodec(source),
   async () => emitVocabularies(),
-  async (source, charts) => [emitEventFields(source, charts)],
+  async (source, charts) => [emitEventFields(source, charts), ...emitStateFields(source)],
   (_source, charts) => emitCharts(charts),
   async (_source, charts) => charts.flatMap(emitExports),
   // Hash the texts that were read, because a file may have been saved again since.

@@ -1,6 +1,5 @@
 /** The lines of a trace, one JSON object each. The format is documented in tools/trace/README.md. */
 
-import type { Server } from '../../../generated/server/role.ts';
 import type {
   BatchLimits,
   CompactionLimits,
@@ -11,12 +10,11 @@ import type {
   LogPosition,
   NodeId,
   PreferredServer,
-  ServerState,
   SnapshotMetadata,
 } from '../../../generated/vocabulary.ts';
 import { jsonLine } from '../../base/visible-text.ts';
-import { fieldsOfOtherLines, type TraceView, withTracedNames } from './trace-view.ts';
-import { plain, type SerializedEffect, type ToBase64 } from './traced-values.ts';
+import type { TraceView } from './trace-view.ts';
+import type { SerializedEffect, ToBase64 } from './traced-values.ts';
 
 export const TRACE_VERSION = 3;
 
@@ -25,7 +23,7 @@ export const TRACE_VERSION = 3;
  * in each release that changes any of them, so that validators do not flag the steps of other releases as
  * illegal.
  */
-export const RULES_VERSION = 3;
+export const RULES_VERSION = 4;
 
 /** In a trace of a whole cluster, every line names its server. */
 export interface NamedServer {
@@ -152,12 +150,6 @@ export type IncidentLine =
       readonly text?: string;
       readonly details?: unknown;
     };
-
-/** The state, except the fields that the life line and the log lines contain. */
-export function stateOf(server: Server | (ServerState & { role: string }), base64: ToBase64): unknown {
-  const fields = Object.entries(withTracedNames(server)).filter(([name]) => !fieldsOfOtherLines.has(name));
-  return plain(Object.fromEntries(fields), (bytes) => ({ base64: base64(bytes) }));
-}
 
 /** A log line ends when it has about this many characters. */
 const LINE_CHARACTERS = 65_536;

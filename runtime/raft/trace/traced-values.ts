@@ -68,12 +68,16 @@ export class StepSerializer {
   }
 }
 
-/** Converts to plain JSON: maps become objects, sets become arrays, and `bytesOf` converts bytes. */
+/**
+ * Converts to plain JSON: maps become objects, sets become arrays, numbers that JSON lacks become strings,
+ * and `bytesOf` converts bytes.
+ */
 export function plain(
   value: unknown,
   bytesOf: (bytes: Uint8Array) => unknown,
   log: OwnLog | null = null,
 ): unknown {
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value);
   if (typeof value !== 'object' || value === null) return value;
   if (isBytes(value)) return bytesOf(value);
   if (Array.isArray(value)) return plainItems(value, bytesOf, log);
@@ -81,8 +85,8 @@ export function plain(
   const object: Record<string, unknown> = {};
   if (isMap(value)) for (const [name, each] of value) object[String(name)] = plain(each, bytesOf, log);
   else
-    for (const name of Object.keys(value))
-      object[name] = plain((value as Readonly<Record<string, unknown>>)[name], bytesOf, log);
+    for (const [name, each] of Object.entries(value))
+      if (each !== undefined) object[name] = plain(each, bytesOf, log);
   return object;
 }
 

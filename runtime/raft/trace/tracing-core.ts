@@ -14,7 +14,7 @@ import { jsonLine } from '../../base/visible-text.ts';
 import { generatedCore, type ServerCore } from '../server-core.ts';
 import { EffectRecorder } from './effect-recorder.ts';
 import * as lines from './trace-lines.ts';
-import { changesBetween, type TraceView, viewOf } from './trace-view.ts';
+import { changesBetween, stateOf, type TraceView, viewOf } from './trace-view.ts';
 import { type OwnLog, StepSerializer, type ToBase64, type TracedEffect } from './traced-values.ts';
 
 export interface TracingOptions {
@@ -115,7 +115,7 @@ export class TracingCore implements ServerCore {
     this.isOpen = true;
     this.steps = steps;
     for (const timer of timers) this.timers.add(timer);
-    this.view = viewOf(server.role, server);
+    this.view = viewOf(server.role, server, this.options.base64);
     this.writeIncarnation(server, entries);
     this.writeGap(server, { dropped: steps, keptTo: lastIndexOf(server) });
   }
@@ -187,7 +187,7 @@ export class TracingCore implements ServerCore {
     this.trackTimers(event, orders);
     if (this.gap !== null) return this.drop(server, orders);
     const before = this.view;
-    const after = viewOf(server.role, server);
+    const after = viewOf(server.role, server, this.options.base64);
     const { base64 } = this.options;
     // A snapshot chunk may contain secrets anywhere. The protocol reads only the chunk's length, so the trace
     // records zeros instead.
@@ -216,7 +216,7 @@ export class TracingCore implements ServerCore {
     for (const effect of orders) gap.keptTo = Math.min(gap.keptTo, keptBy(effect));
     if (!this.options.output.hasRoom) return;
     this.gap = null;
-    this.view = viewOf(server.role, server);
+    this.view = viewOf(server.role, server, this.options.base64);
     this.writeGap(server, gap);
   }
 
@@ -229,7 +229,7 @@ export class TracingCore implements ServerCore {
       dropped: gap.dropped,
       step: this.steps,
       time: nowMs(),
-      state: lines.stateOf(server, base64),
+      state: stateOf(server, base64),
       timers: [...this.timers].map(String),
       keptTo,
       lastLogIndex: lastIndexOf(server),

@@ -1,7 +1,7 @@
 /** The description of events and messages, from which tools create and check them. */
 
 import { afterEach, describe, expect, it } from 'vitest';
-import { emitEventFields } from '../../../tools/generate/emit/emit-event-fields.ts';
+import { emitEventFields, emitStateFields } from '../../../tools/generate/emit/emit-event-fields.ts';
 import { ChartRefused } from '../../../tools/generate/refusal.ts';
 import { SpecSource } from '../../../tools/generate/spec-source.ts';
 import { SpecFixture } from './spec-fixture.ts';
@@ -77,4 +77,20 @@ describe('the description of an event', () => {
       'has the type Tree, which traces cannot contain',
     );
   });
+});
+
+it.each([
+  'byIndex: Map<number, string>',
+  'byName: { [name: string]: number }',
+  'since: Date',
+  'since?: number',
+  'times: (number | undefined)[]',
+])('the field `%s` of the state is refused, with a fix', (field) => {
+  const fixture = new SpecFixture();
+  fixtures.push(fixture);
+  fixture.write({ 'spec/state.ts': `export interface ServerState { ${field} }` });
+
+  const emit = () => emitStateFields(new SpecSource(fixture.root));
+
+  expect(emit).toThrow(/state.ts:1\n.*A field of the state .* traces cannot contain.*Fix: Use a number/s);
 });

@@ -39,7 +39,7 @@ describe('the replay of a server', () => {
     for (const { step, view } of [...asked.toReversed(), ...asked]) {
       const before = replay.before({ life: 0, step });
       if (before.kind !== 'step') throw new Error(`Step ${step} is ${before.kind}.`);
-      expect(viewOf(before.server.role, before.server)).toEqual(view);
+      expect(viewOf(before.server.role, before.server, toBase64)).toEqual(view);
     }
     expect(asked.length).toBeGreaterThan(100);
   });

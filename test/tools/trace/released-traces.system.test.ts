@@ -24,10 +24,13 @@ it('no step of the first release is called illegal, and an edited chart may leav
   expect(exitCode).not.toBe(EXIT_ILLEGAL);
 });
 
-it.each(['81d82b8', '22528746'])('no step of release %s is called illegal, even if it differs', (release) => {
-  const text = readFileSync(new URL(`released/${release}-n3.ndjson`, import.meta.url), 'utf8').trim();
-  const changed = text.replace('"readRound":0', '"readRound":7');
+it.each(['81d82b8-n3', '22528746-n3', '8f76b3c7-n1'])(
+  'no step of release %s is called illegal, even if it differs',
+  (release) => {
+    const text = readFileSync(new URL(`released/${release}.ndjson`, import.meta.url), 'utf8').trim();
+    const changed = text.replace('"readRound":0', '"readRound":7');
 
-  expect(verdictOn(text.split('\n')).text).toMatch(/^$|^the chart .*\(cannot be judged\)$/s);
-  expect(verdictOn(changed.split('\n')).text).toMatch(/takes another step.*\(cannot be judged\)$/s);
-});
+    expect(verdictOn(text.split('\n')).text).toMatch(/^$|^the chart .*\(cannot be judged\)$/s);
+    expect(verdictOn(changed.split('\n')).text).toMatch(/takes another step.*\(cannot be judged\)$/s);
+  },
+);

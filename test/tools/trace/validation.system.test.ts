@@ -86,7 +86,7 @@ describe('a trace', () => {
     const own = Object.keys(state).flatMap((name) => (saidBefore.test(name) ? [] : [names[name] ?? name]));
 
     expect(own).toContain('currentTerm');
-    expect(Object.keys(viewOf('follower', state))).toEqual(expect.arrayContaining(own));
+    expect(Object.keys(viewOf('follower', state, String))).toEqual(expect.arrayContaining(own));
   });
 
   it('records saved entries in full, and other effects by reference', () => {

@@ -1,5 +1,6 @@
 /**
- * event-fields.ts: the fields of all events and messages as data, so that tools can create and check them.
+ * event-fields.ts and state-fields.ts: the fields of all events and messages, and of a server's state, as
+ * data, so that tools can create, decode and check them.
  */
 
 import type { Chart } from '../chart.ts';
@@ -17,13 +18,13 @@ export function emitEventFields(source: SpecSource, charts: readonly Chart[]): G
   const events = new Map(
     [...messages, ...charts.flatMap((chart) => chart.events)].map((event) => [event.name, event]),
   );
-  const types = new FieldTypeTexts(source, refusals);
+  const types = new FieldTypeTexts(source, refusals, 'event');
   const fields = [...events.values()].map(({ name, type }) => `'${name}': ${types.ofEvent(type)},`);
   refusals.throwIfAny();
 
   const printer = new Printer('event-fields.ts', 'the events and messages in spec/');
   printer.print(declaredTypes);
-  for (const [name, text] of types.constants) printer.print(`const ${name}: FieldType = ${text};`, '');
+  types.printConstants(printer);
   printer.doc('The fields of every event and message, by its type. The field `type` is not listed.');
   printer.print('export const eventFields: Readonly<Record<string, Fields>> = {', ...fields, '};', '');
   printer.doc('The messages that servers send to each other.');
@@ -38,6 +39,24 @@ export function emitEventFields(source: SpecSource, charts: readonly Chart[]): G
   return printer.file();
 }
 
+/** Throws ChartRefused if the state has a field that a trace cannot contain. */
+export function emitStateFields(source: SpecSource): readonly GeneratedFile[] {
+  const state = source.typeNamed('ServerState');
+  if (state === undefined) return [];
+  const refusals = new Refusals();
+  const types = new FieldTypeTexts(source, refusals, 'state');
+  const fields = types.ofState(state.getType());
+  refusals.throwIfAny();
+
+  const printer = new Printer('state-fields.ts', 'spec/state.ts');
+  const declared = (name: string) => printer.type({ name, file: 'generated/event-fields.ts' });
+  declared('FieldType');
+  types.printConstants(printer);
+  printer.doc('The fields of the state of a server.');
+  printer.print(`export const stateFields = ${fields} satisfies ${declared('Fields')};`);
+  return [printer.file()];
+}
+
 const declaredTypes = `/** The type of a field. \`name\` is the name of a branded type, such as Term, or of an interface. */
 export type FieldType =
   | { readonly kind: 'number'; readonly name?: string; readonly minimum?: number }
@@ -45,7 +64,8 @@ export type FieldType =
   | { readonly kind: 'boolean' | 'bytes' }
   /** One of these strings. */
   | { readonly kind: 'choice'; readonly values: readonly string[] }
-  | { readonly kind: 'list'; readonly item: FieldType; readonly minItems?: number }
+  /** In the state, the container may be a Set, or a Map whose keys are strings. */
+  | { readonly kind: 'list'; readonly item: FieldType; readonly minItems?: number; readonly container?: 'set' | 'map' }
   /** The item, or null; the item, or no field. */
   | { readonly kind: 'nullable' | 'optional'; readonly item: FieldType }
   | { readonly kind: 'record'; readonly name?: string; readonly fields: Fields };
@@ -61,16 +81,29 @@ function listed(events: readonly { readonly name: string }[]): string {
 /** Prints the types of fields. Named interfaces become constants, because several events contain them. */
 class FieldTypeTexts {
   /** The constants by name. Each comes after those that it uses. */
-  readonly constants = new Map<string, string>();
+  readonly #constants = new Map<string, string>();
+  readonly #owner: 'event' | 'state';
   readonly #source: SpecSource;
   readonly #refusals: Refusals;
   /** The interfaces whose fields are being read. Meeting one again means that it is recursive. */
   readonly #inProgress = new Set<Type>();
   readonly #named = new Map<Type, string>();
 
-  constructor(source: SpecSource, refusals: Refusals) {
+  constructor(source: SpecSource, refusals: Refusals, owner: 'event' | 'state') {
     this.#source = source;
     this.#refusals = refusals;
+    this.#owner = owner;
+  }
+
+  printConstants(printer: Printer): void {
+    for (const [name, text] of this.#constants) printer.print(`const ${name}: FieldType = ${text};`, '');
+  }
+
+  /** A step lists the fields that it has changed, and so cannot say that one has become undefined. */
+  ofState(type: Type): string {
+    for (const field of type.getProperties().flatMap((property) => property.getDeclarations()))
+      if (isOptionalWithoutDefault(field)) this.#refuse(field.getType(), field);
+    return this.#fields(type);
   }
 
   /** The fields of an event as an object literal, without `type`. */
@@ -93,7 +126,8 @@ class FieldTypeTexts {
     const members = type.isUnion() ? type.getUnionTypes() : [type];
     const values = members.filter((member) => !member.isNull() && !member.isUndefined());
     const text = choiceText(values) ?? (values.length === 1 ? this.#valueText(values[0], field) : undefined);
-    if (text === undefined) this.#refuse(type, field);
+    const isLost = members.some((member) => member.isUndefined()) && !isOptionalWithoutDefault(field);
+    if (text === undefined || (isLost && this.#owner === 'state')) this.#refuse(type, field);
     return members.some((member) => member.isNull()) ? `{ kind: 'nullable', item: ${text} }` : `${text}`;
   }
 
@@ -109,14 +143,29 @@ class FieldTypeTexts {
     const [item] = type.getTypeArguments();
     if ((type.isArray() || type.isReadonlyArray()) && item !== undefined)
       return `{ kind: 'list', item: ${this.#text(item, field)}${this.#limit(field, 'minItems')} }`;
-    return this.#isRecord(type) ? this.#recordText(type) : undefined;
+    if (this.#isRecord(type)) return this.#recordText(type);
+    return this.#owner === 'state' ? this.#containerText(type, field) : undefined;
   }
 
-  /** False for functions, built-in classes such as Map, and recursive interfaces. */
+  #containerText(type: Type, field: Node): string | undefined {
+    const name = type.getSymbol()?.getName().replace('Readonly', '');
+    const [first, second] = type.getTypeArguments();
+    if (name === 'Set' && first !== undefined)
+      return `{ kind: 'list', container: 'set', item: ${this.#text(first, field)} }`;
+    if (name !== 'Map' || first === undefined || second === undefined) return undefined;
+    // A trace has a Map as an object, whose keys are strings.
+    if (!/^\{ kind: '(string|choice)'/.test(this.#text(first, field))) return undefined;
+    return `{ kind: 'list', container: 'map', item: ${this.#text(second, field)} }`;
+  }
+
+  /** False for functions, built-in classes such as Map, index signatures, and recursive interfaces. */
   #isRecord(type: Type): boolean {
+    if (this.#inProgress.has(type)) return false;
+    if (type.isIntersection()) return type.getIntersectionTypes().every((part) => this.#isRecord(part));
+    if (type.getStringIndexType() !== undefined || type.getNumberIndexType() !== undefined) return false;
     const declarations = type.getSymbol()?.getDeclarations() ?? [];
     const isOurs = declarations.some((each) => this.#source.files.includes(each.getSourceFile()));
-    return isOurs && type.isObject() && type.getCallSignatures().length === 0 && !this.#inProgress.has(type);
+    return isOurs && type.isObject() && type.getCallSignatures().length === 0;
   }
 
   /** An anonymous type, or one whose name is already taken, is printed inline. */
@@ -127,8 +176,8 @@ class FieldTypeTexts {
     const fields = this.#fields(type);
     this.#inProgress.delete(type);
     const name = type.isInterface() ? type.getSymbolOrThrow().getName() : undefined;
-    if (name === undefined || this.constants.has(name)) return `{ kind: 'record', fields: ${fields} }`;
-    this.constants.set(name, `{ kind: 'record', name: '${name}', fields: ${fields} }`);
+    if (name === undefined || this.#constants.has(name)) return `{ kind: 'record', fields: ${fields} }`;
+    this.#constants.set(name, `{ kind: 'record', name: '${name}', fields: ${fields} }`);
     this.#named.set(type, name);
     return name;
   }
@@ -147,10 +196,14 @@ class FieldTypeTexts {
   }
 
   #refuse(type: Type, field: Node): void {
+    const [owner, containers] =
+      this.#owner === 'state'
+        ? ['the state', 'a list or Set of these, a Map with strings as keys']
+        : ['an event', 'a list of these'];
     this.#refusals.add(
       this.#source.location(field),
-      `A field of an event has the type ${type.getText(field)}, which traces cannot contain.`,
-      'Use a number, boolean, string, string literals, Uint8Array, an interface, a list of these, or T | null.',
+      `A field of ${owner} has the type ${type.getText(field)}, which traces cannot contain.`,
+      `Use a number, boolean, string, string literals, Uint8Array, an interface, ${containers}, or T | null.`,
     );
   }
 }

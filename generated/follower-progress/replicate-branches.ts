@@ -35,7 +35,7 @@ export const replicateBranches: readonly Omit<Branch, 'number'>[] = [
     actions: ['recordMatch'],
     looksAgain: false,
     why: 'The acknowledgement frees room in the window, and restarts the timer.',
-    citation: 'thesis §10.2.1, Figure 2',
+    citation: 'Figure 2, thesis §10.2.1',
   },
   {
     state: 'replicate',

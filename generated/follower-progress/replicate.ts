@@ -73,7 +73,7 @@ export function replicateOnAppendEntriesResponse(
   effects: StepEffects,
   server: DeepReadonly<ServerState>,
 ): boolean {
-  // The acknowledgement frees room in the window, and restarts the timer. (thesis §10.2.1, Figure 2)
+  // The acknowledgement frees room in the window, and restarts the timer. (Figure 2, thesis §10.2.1)
   if (entriesWereAccepted(followerProgress, event, server)) {
     effects.took('follower', followerProgress.id, first.replicateOnAppendEntriesResponse);
     exitReplicate(followerProgress, effects, server);

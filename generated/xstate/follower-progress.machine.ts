@@ -144,7 +144,7 @@ export const followerProgress = createMachine({
         AppendEntriesResponse: [
           {
             description:
-              'The acknowledgement frees room in the window, and restarts the timer. (thesis §10.2.1, Figure 2)',
+              'The acknowledgement frees room in the window, and restarts the timer. (Figure 2, thesis §10.2.1)',
             guard: 'entriesWereAccepted',
             target: '#followerProgress.replicate',
             reenter: true,

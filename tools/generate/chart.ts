@@ -201,7 +201,8 @@ export function titleOf(chart: Pick<Chart, 'name'>, state: ChartState): string {
 
 /** The citations in a doc comment: '§5.2' for `@paper §5.2`, 'thesis §9.6' for `@thesis §9.6`. */
 export function citationOf(doc: Doc): string {
-  const cited = doc.tags.filter((tag) => tag.name === 'paper' || tag.name === 'thesis');
+  // The paper comes first, because its sections have no prefix.
+  const cited = ['paper', 'thesis'].flatMap((work) => doc.tags.filter(({ name }) => name === work));
   const texts = cited.map(
     ({ name, text }) => `${name === 'paper' ? '' : 'thesis '}${text.replace(/,$/, '')}`,
   );

@@ -38,6 +38,7 @@ function summaryOf(source: string): string {
 
 function citationIn(source: string): string {
   return [...source.matchAll(/@(paper|thesis) ((?:Figure \d+|§[\d.]*\d)(?:, (?:Figure \d+|§[\d.]*\d))*)/g)]
+    .sort(([, one = ''], [, other = '']) => one.localeCompare(other))
     .map(([, work, positions]) => (work === 'thesis' ? `thesis ${positions}` : positions))
     .join(', ');
 }

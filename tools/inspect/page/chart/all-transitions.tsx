@@ -12,7 +12,7 @@ import { isNarrow } from '../use-size.ts';
 import { shownMoment, source, timeline } from '../view-state.ts';
 import { shownBranches, shownExplainer } from '../why/explanations.ts';
 import { ConditionRows } from '../why/guard-table.tsx';
-import { Citations } from '../why/sources.tsx';
+import { Citations, citationsIn } from '../why/sources.tsx';
 import { ChartView } from './chart-view.tsx';
 import { takenIn } from './taken-transitions.ts';
 
@@ -160,7 +160,7 @@ function Answer({ step, child, chosen }: AnswerProps) {
         <ConditionRows conditions={conditions} moment={step} />
       </table>
       <p class="hint-text">{why}</p>
-      <Citations text={citation} />
+      <Citations list={citationsIn(citation)} />
     </>
   );
 }

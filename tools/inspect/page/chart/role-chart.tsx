@@ -77,7 +77,9 @@ function Arrow({ edge, taken, isPast }: ArrowProps) {
   const style = {
     gridRow: between(from.row, to.row),
     gridColumn: between(from.column, to.column),
-    translate: `${y * aside}px ${-x * aside}px`,
+    // The style sheet moves an upright arrow, because its side depends on which one has the label.
+    ...(x !== 0 && { translate: `${y * aside}px ${-x * aside}px` }),
+    '--aside': `${aside}px`,
   };
   const isBold = taken !== undefined && !isPast;
   const isOnRing = roles[(roles.indexOf(edge.from) + 1) % roles.length] === edge.to;

@@ -9,7 +9,7 @@ import { run } from '../run-state.ts';
 import { isFollowing, isPlaying, shownMoment, timeline } from '../view-state.ts';
 import { ask, lastChoice } from './asked-question.ts';
 import { ruleSource, shownExplainer } from './explanations.ts';
-import { Citations, RuleLink, StepLink } from './sources.tsx';
+import { Citations, citationsIn, RuleLink, StepLink } from './sources.tsx';
 
 /** Questions about why something has not happened. `moment` is null during playback. */
 export function OpenQuestions({ moment }: { readonly moment: number | null }) {
@@ -86,7 +86,7 @@ function Answer({ question, moment }: { readonly question: Question; readonly mo
       </ul>
       {more && <p class="hint-text">{more}</p>}
       {rule && (
-        <Citations text={ruleSource(rule)?.citation ?? ''}>
+        <Citations list={citationsIn(ruleSource(rule)?.citation ?? '')}>
           <RuleLink rule={rule}>
             <code>{rule}</code>
           </RuleLink>

@@ -35,17 +35,25 @@ export function RuleDialog() {
   } = ruleSource(shownRule.value) ?? {};
   return (
     <Dialog title={shownRule.value} onClose={setting(shownRule, null)}>
-      <Citations text={citation}>{file}</Citations>
+      <Citations list={citationsIn(citation)}>{file}</Citations>
       <pre>{text}</pre>
     </Dialog>
   );
 }
 
-/** A line of references. `text` is a list such as '§5.4.1, thesis §9.6'. */
-export const Citations = ({ text, children }: RenderableProps<{ text: string }>) => (
+/** Splits '§5.4.1, thesis §6.4, §9.6'. What follows the word 'thesis' is in the thesis. */
+export function citationsIn(text: string): readonly string[] {
+  const [paper = [], ...thesis] = text.split('thesis ').map((list) => list.split(', ').filter(Boolean));
+  return [...paper, ...thesis.flat().map((section) => `thesis ${section}`)];
+}
+
+/** A line of references. */
+export const Citations = ({ list, children }: RenderableProps<{ list: readonly string[] }>) => (
   <p class="why-sources">
     {children}
-    {text !== '' && text.split(', ').map((each) => <Citation key={each} citation={each} />)}
+    {list.map((each) => (
+      <Citation key={each} citation={each} />
+    ))}
   </p>
 );
 

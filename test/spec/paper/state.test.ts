@@ -32,6 +32,16 @@ test('a copy of a candidate has its own set of votes (§5.2)', () => {
   expect([...copy.votesGranted]).toEqual(['n1']);
 });
 
+test('copyServerState copies every Set and Map, also those that an edit has added (Figure 2)', () => {
+  const { server } = candidate().saved();
+
+  const copy = copyServerState(server);
+
+  const isCollection = (value: unknown) => value instanceof Set || value instanceof Map;
+  const collections = Object.entries(server).filter(([, value]) => isCollection(value));
+  expect(collections.filter(([name, value]) => Reflect.get(copy, name) === value)).toEqual([]);
+});
+
 test('a copy shares no pending requests with the original (Figure 2)', () => {
   const leading = leader({ term: 2, log: [1] }).saved();
   leading.step(accepted({ term: 2, matchIndex: 2 })).step({ type: 'ClientRead', token: 1, count: 1 });

@@ -86,8 +86,8 @@ const nextSteps: Partial<Readonly<Record<TransportProblem['kind'], string>>> = {
   frameTooLarge: `${RECONNECTS} that all servers have the same limits.`,
   messageTooLarge: 'The message was dropped. Raise the limit on all servers.',
   messageTooNew:
-    'Start all members with this build. A cluster with earlier data then needs `raftchart upgrade --now`, ' +
-    'or in the library waits for machineVersionDelayMs.',
+    'In a new cluster, this ends once all members run this build. One with earlier data then needs ' +
+    '`raftchart upgrade --now`, or in the library waits for machineVersionDelayMs.',
   silentPeer: `${RECONNECTS} the network, and whether the process there hangs.`,
   acceptFailed: 'Find out which processes connect here, or let this process open more files (ulimit -n).',
   unreachablePeer: 'Start that server, or correct its address. This server keeps trying.',

@@ -56,7 +56,7 @@ it('raftchart upgrade shows the version, puts the next one on hold, and raises i
   const again = await serve(cluster);
   expect(await run('--endpoints', again)).toContain('n1 holds it back until');
   expect(await run('--endpoints', again, '--now')).toMatch(
-    /^Store version 2 is in use.*No later version is known/s,
+    /^Store version 2 is in use.*Cluster version \d+ is in use.*No later version is known/s,
   );
   const changes = [
     ['user/add', { name: 'root', password: 'secret' }],

@@ -48,10 +48,11 @@ export async function upgrade({ order, ...settings }: UpgradeSettings): Promise<
 }
 
 export function linesOf(report: Report): readonly string[] {
-  const { version, members } = report;
+  const { version, clusterVersion, members } = report;
   const table = columns(['MEMBER', 'RAFTCHART', 'SUPPORTS'], members.map(rowOf));
   return [
     `Store version ${version} is in use.`,
+    ...(clusterVersion === undefined ? [] : [`Cluster version ${clusterVersion} is in use.`]),
     '',
     ...table.map((line) => line.trimEnd()),
     '',

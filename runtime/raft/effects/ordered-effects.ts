@@ -105,6 +105,10 @@ export class OrderedEffects implements StepEffects {
     this.#durableIndex = Math.max(image.log.at(-1)?.index ?? 0, image.snapshot?.lastIncludedIndex ?? 0);
   }
 
+  get isWriting(): boolean {
+    return this.#writing !== null || !this.#saves.isEmpty;
+  }
+
   saveTermAndVote(currentTerm: Term, votedFor: NodeId | null): void {
     this.#saves.saveTermAndVote(currentTerm, votedFor);
     this.#handlers.onVoteWrite?.(false);

@@ -1,6 +1,7 @@
 /** Clusters whose disks are all slow. */
 
 import { expect, it, onTestFinished } from 'vitest';
+import type { LogIndex } from '../../../generated/vocabulary.ts';
 import { MemoryStorage } from '../../../runtime/raft/storage/memory-storage.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';
 
@@ -124,4 +125,18 @@ it('a follower whose disk hangs is not sent the same entries again and again', a
   await cluster.pass(3000);
 
   expect(copies).toBe(1);
+});
+
+it('a follower may not quiesce during a compaction, whose end would wake it without its leader', async () => {
+  const cluster = await slowCluster((id) => (id === 'n3' ? 900 : 1));
+  const follower = cluster.node('n3');
+  follower.trigger({ type: 'CompactionRequested' });
+  await cluster.pass(3000);
+
+  follower.trigger({ type: 'CompactionRequested', dropThrough: follower.status().snapshotIndex as LogIndex });
+  await cluster.pass(100);
+  const whileWriting = follower.unusedState;
+  await cluster.pass(1000);
+
+  expect([whileWriting?.id, follower.unusedState?.id]).toEqual([undefined, 'n3']);
 });

@@ -9,7 +9,10 @@ import { SessionTable } from '../../../runtime/raft/sessions/session-table.ts';
 
 it('a command whose buffer was transferred releases the bytes with which it was admitted', () => {
   const requestLimits = { ...defaultRequestLimits, maxOpenBytes: 100 };
-  const requests = new OpenRequests({ clock: new VirtualClock(), requestLimits, stateMachine: {} }, () => 0);
+  const requests = new OpenRequests(
+    { clock: new VirtualClock(), requestLimits, stateMachine: {} },
+    () => undefined,
+  );
   const callbacks = { done: () => {}, failed: () => {} };
   const command = new Uint8Array(100);
   requests.admit('command', command, true, callbacks);

@@ -1,7 +1,7 @@
 /** When a follower pings its leader first, and what becomes of commands when the leader is replaced. */
 
 import { describe, expect, it } from 'vitest';
-import type { ForwardRequest, LogIndex, NodeId } from '../../../generated/vocabulary.ts';
+import type { ForwardRequest, LogIndex, NodeId, ServerState } from '../../../generated/vocabulary.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import { type ClientRequest, OpenRequests } from '../../../runtime/raft/requests/client-requests.ts';
 import { ForwardHandler, RequestForwarder } from '../../../runtime/raft/requests/request-forwarder.ts';
@@ -9,7 +9,7 @@ import { defaultRequestLimits } from '../../../runtime/raft/requests/request-lim
 import type { Transport } from '../../../runtime/raft/transport/transport.ts';
 
 const openRequests = (clock: VirtualClock) =>
-  new OpenRequests({ clock, requestLimits: defaultRequestLimits, stateMachine: {} }, () => 0);
+  new OpenRequests({ clock, requestLimits: defaultRequestLimits, stateMachine: {} }, () => undefined);
 
 const [n1, n2, n3] = ['n1', 'n2', 'n3'] as NodeId[] as [NodeId, NodeId, NodeId];
 const HEARTBEAT_MS = 50;
@@ -135,4 +135,19 @@ it('a leader takes a command that a read has overtaken, but only once', () => {
     handler.receive(request);
 
   expect(taken).toEqual(['readIndex', 'command']);
+});
+
+it('a command times out if the snapshot that its server receives begins again and again', () => {
+  const clock = new VirtualClock();
+  const server = () =>
+    ({ lastApplied: 1, incomingSnapshot: { offset: clock.nowMs() % 2000 } }) as ServerState;
+  const stateMachine = { isRetried: () => true };
+  const requests = new OpenRequests({ clock, requestLimits: defaultRequestLimits, stateMachine }, server);
+  const errors: string[] = [];
+  const callbacks = { done() {}, failed: ({ name }: Error) => void errors.push(name) };
+  (requests.admit('command', payload, true, callbacks) as ClientRequest).propose();
+
+  clock.advance(2 * defaultRequestLimits.requestTimeoutMs);
+
+  expect(errors).toEqual(['RequestTimeoutError']);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import type { NodeCluster } from './node-cluster.ts';
 import { electedCluster } from './started-cluster.ts';
 
@@ -47,6 +48,20 @@ describe('over a slow connection', () => {
 
     expect(cluster.node('n1').status().snapshotIndex).toBeGreaterThan(9);
     expect(await caughtUpAfterMs()).toBeLessThan(2500);
+  });
+
+  it('a write waits while its member receives a snapshot for more than four request timeouts', async () => {
+    await withBacklog(16, { compactionLimits: { maxEntries: 16, keptEntries: 1, pieceBytes: 1024 } });
+    // 1 MB takes 26 s.
+    cluster.bytesPerMs = 40;
+    await cluster.pass(100);
+
+    const outcome = openMap(cluster.node('n3'), 'map')
+      .set('key', 1)
+      .then(() => 'done', String);
+    await cluster.pass(40_000);
+
+    expect(await outcome).toBe('done');
   });
 });
 

@@ -133,7 +133,7 @@ export class SlowRun {
     const { world, hosts } = this.#dependencies;
     const groups = [...this.#terms.keys()];
     const old = this.#firstLeader;
-    const program = hosts.find((host) => host !== old)?.program as HostProgram;
+    const survivors = hosts.filter((host) => host !== old);
     const pending = new Set(groups.filter((group) => leaderOf(group)?.id === old.id));
     const check = this.#plan.ending === 'kill' ? 'takeover' : 'transfer';
     this.#leaving = old;
@@ -144,6 +144,9 @@ export class SlowRun {
       // The writes go on all the time, because a leader notices a slow disk only by them.
       for (const group of world.timeline.tick % 20 === 0 ? pending : []) {
         const isForSuccessor = !this.#terms.has(group);
+        // A write waits for a snapshot that its member receives, however soon the successor has taken it.
+        const host = survivors.find(({ id }) => !receivesSnapshot(group, id)) ?? survivors[0];
+        const program = host?.program as HostProgram;
         // The earlier of these writes may fill the window for longer than the successor needs.
         const map = unmergedMap(
           defined(program.openNodes.get(group.name)),
@@ -175,4 +178,6 @@ export class SlowRun {
 
 const nodeOf = ({ openNodes }: HostProgram, random: SeededRandom) => random.pick([...openNodes.values()]);
 const leaderOf = ({ replicas }: WatchedGroup) => replicas.find(isLeader);
+const receivesSnapshot = ({ replicas }: WatchedGroup, member: string) =>
+  replicas.some(({ id, state }) => id === member && state.incomingSnapshot !== null);
 const termOf = ({ replicas }: WatchedGroup) => Math.max(...replicas.map(({ state }) => state.currentTerm));

@@ -12,16 +12,16 @@ const ADVICE =
 it.each([
   ['--slow --seed 5015', 'a lock expires while its member receives a snapshot', 'lock', /lost its lock/],
   [
-    '--slow --seed 9090',
-    'votes wait behind a snapshot, so a second election follows',
+    '--slow --seed 12017',
+    'a late vote causes a second election, and then the successor needs a voter that lacks a snapshot',
     'transfer',
     /No successor/,
   ],
   [
-    '--slow --seed 2003',
-    'writes time out at a member that needs over 20 s for a snapshot',
-    'import',
-    /did not catch up with the leader before the deadline/,
+    '--slow --seed 12001',
+    'all disks become slow at once, but only the leader stores an entry with a slow sync, so it transfers',
+    'deposed',
+    /lost its leader/,
   ],
 ])('npm run simulate -- --runs 1 %s still fails: %s', async (flags, _cause, id, seen) => {
   const { failure } = await runFlags(flags);

@@ -156,7 +156,14 @@ export class OrderedEffects implements StepEffects {
    */
   send(to: NodeId, message: ServerMessage): void {
     if (this.#snapshots.hasBacklog && reportsOnChunks(message)) this.#sendAfterChunks(to, message);
-    else this.#sendAfterWrites(to, message);
+    else if (!this.#wouldPinSnapshot(message)) this.#sendAfterWrites(to, message);
+  }
+
+  /** An express response renews the leader's patience, so with a hung disk it would never compact. */
+  #wouldPinSnapshot(message: ServerMessage): boolean {
+    return (
+      message.type === 'AppendEntriesResponse' && message.isExpress === true && this.#snapshots.isStalled
+    );
   }
 
   /** Otherwise the leader's window would not limit the chunks in memory, if the disk is the slower part. */

@@ -26,6 +26,8 @@ import { SLICE_MS } from './turn-budget.ts';
  * snapshot to about a tenth of the event loop's time, unless `hurry` allows more.
  */
 const PAUSE_MS = 8;
+/** Far longer than a write of a chunk takes on the slowest disk with which a cluster works. */
+const STALL_MS = 10_000;
 /** The estimated time to checksum, write and sync a byte of a snapshot. */
 export const SNAPSHOT_BYTE_MS = 0.000_001;
 
@@ -56,6 +58,8 @@ export class SnapshotCoordinator {
   readonly #dependencies: SnapshotCoordinatorDependencies;
   /** The newest snapshot on the disk, which readSnapshot reads. */
   #committed: SnapshotMetadata | null;
+  /** When a job last began a call of the storage. */
+  #advancedMs = 0;
   #job: SnapshotJob | null = null;
   /** The next job. It starts once `SnapshotWriter.commit` has made the current job's snapshot durable. */
   #waiting: SnapshotJob | null = null;
@@ -81,6 +85,12 @@ export class SnapshotCoordinator {
   /** Whether the disk is behind the chunks that the leader has sent. */
   get hasBacklog(): boolean {
     return (this.#waiting ?? this.#job)?.hasBacklog === true;
+  }
+
+  /** Whether that backlog waits for a write that seems to hang. */
+  get isStalled(): boolean {
+    if (!this.hasBacklog || this.#job?.isBusy !== true) return false;
+    return this.#dependencies.clock.nowMs() - this.#advancedMs > STALL_MS;
   }
 
   /** Calls `onWritten` once the present backlog is written or dropped. Requires `hasBacklog`. */
@@ -248,6 +258,7 @@ export class SnapshotCoordinator {
     }
     const job = this.#job;
     if (job === null || job.isBusy) return;
+    this.#advancedMs = this.#dependencies.clock.nowMs();
     try {
       job.advance(this.#dependencies.storage, {
         appended: (isBurst) => this.#workLater(isBurst),

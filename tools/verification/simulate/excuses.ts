@@ -3,8 +3,8 @@
 import { RaftError } from '../../../runtime/base/errors.ts';
 import type { HostFault } from './hosts/hosts-plan.ts';
 
-/** By the name of an error or the kind of a problem: whether its cause is present. */
-export type Excuses = Readonly<Record<string, boolean>>;
+/** By the name of an error or the kind of a problem: whether its cause is present, or for which messages. */
+export type Excuses = Readonly<Record<string, boolean | RegExp>>;
 
 /** A fault of any machine or link can cause these on every other. */
 const outage: Excuses = {
@@ -19,7 +19,8 @@ export function isExcused(cause: unknown, excuses: Excuses = {}): boolean {
   if (!(cause instanceof RaftError)) return false;
   // The member has stopped itself. The check of its `onFailure` judges why.
   if (cause.name === 'NodeStoppedError' && cause.cause !== undefined) return true;
-  return excuses[cause.name] ?? outage[cause.name] ?? false;
+  const excuse = excuses[cause.name] ?? outage[cause.name] ?? false;
+  return typeof excuse === 'boolean' ? excuse : excuse.test(cause.message);
 }
 
 /** With `block`, the application's code blocks its process. */

@@ -133,7 +133,10 @@ export class Operator {
     // A host that has not noticed the loss yet accepts this move, and must then cancel it. Others refuse it.
     const program = this.#anyProgram();
     const table = program?.table;
-    const excuses = { MigrationCancelledError: true, InvalidOptionsError: true };
+    const excuses = {
+      MigrationCancelledError: true,
+      InvalidOptionsError: new RegExp(`it would have no quorum there\\. Start ${host.id},`),
+    };
     if (table != null)
       void program?.call(`move to ${host.id}`, () => table.move('stranded', [host.id]), { excuses });
   }

@@ -13,6 +13,7 @@ import type {
   PeerAddress,
   PeerScreening,
   TcpTransportLimits,
+  TcpTransportOptions,
 } from '../../../../runtime/node/transport/tcp-transport-options.ts';
 import type { TransportProblem } from '../../../../runtime/node/transport/transport-problem.ts';
 import type { NodeId } from '../../../../spec/vocabulary.ts';
@@ -37,6 +38,7 @@ export interface ServerOptions {
   readonly tls?: TlsOptions;
   readonly clusterVersion?: ClusterVersion;
   readonly screening?: PeerScreening;
+  readonly history?: NonNullable<TcpTransportOptions['history']>;
 }
 
 export const hostAndPort = (address: PeerAddress | undefined) => `${address?.host}:${address?.port}`;

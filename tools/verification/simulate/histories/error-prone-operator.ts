@@ -310,6 +310,8 @@ export class ErrorProneOperator {
     const { world } = this.#program;
     const peer = this.#machines.find((machine) => detail.includes(` at ${addressOf(machine)} `));
     if (peer?.life == null) return;
+    // A response of the previous process may arrive while the next one, with a new directory, is starting.
+    if (peer.member === null && peer.hadReported) return;
     const lives = [reporter.life, peer.life];
     world.timeline.after(STEP_TICKS, null, () => {
       if (reporter.life === lives[0] && peer.life === lives[1] && !peer.hasReported)

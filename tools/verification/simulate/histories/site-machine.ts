@@ -44,6 +44,8 @@ export class SiteMachine extends SimulatedMachine {
   hasStopped = false;
   /** Whether this process has said that it refuses a peer, or is refused. */
   hasReported = false;
+  /** The same for the previous process. */
+  hadReported = false;
   /** Called with the text of each report that a peer is of another cluster. */
   onMismatch: (detail: string) => void = () => {};
   readonly #world: World<HostsPlan>;
@@ -93,6 +95,7 @@ export class SiteMachine extends SimulatedMachine {
   }
 
   override crash(): void {
+    if (this.life !== null) this.hadReported = this.hasReported;
     super.crash();
     this.member = null;
     this.hasReported = false;

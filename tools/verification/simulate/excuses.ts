@@ -24,7 +24,7 @@ export function isExcused(cause: unknown, excuses: Excuses = {}): boolean {
 }
 
 /** With `block`, the application's code blocks its process. */
-type Kind = HostFault['kind'] | 'block' | 'removal' | 'drop' | 'smallQuota' | 'closedSession';
+type Kind = HostFault['kind'] | 'block' | 'removal' | 'smallQuota' | 'closedSession';
 
 /** The faults of a run so far. */
 export class InjectedFaults {

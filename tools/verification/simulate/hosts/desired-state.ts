@@ -71,7 +71,7 @@ export class DesiredState {
   }
 
   #missingReplicas(table: string, shards: readonly ShardRecord[]): string | null {
-    // A restored table keeps what the operator of the old cluster had configured at the time of the backup.
+    // A restored table keeps its setting. `HostsBackup` has compared that with what the operator configured.
     const restored = this.#backup?.tables.find(({ header }) => header.name === table);
     const copies = Math.min(restored?.header.copies ?? this.#operator.copies, this.#present.length);
     for (const { id, members } of shards) {

@@ -27,6 +27,10 @@ export class Operator {
   readonly #recovery: Recovery;
   readonly #client: ClientProgram;
   readonly #random: SeededRandom;
+  /** When the latest drop of a table has ended; infinite while one is in progress. */
+  #dropEndTick = Number.NEGATIVE_INFINITY;
+  /** Each earlier value of `copies`, and when the call that replaced it has succeeded. */
+  readonly #formerCopies: { readonly copies: number; endTick: number }[] = [];
 
   constructor(dependencies: HostDependencies, recovery: Recovery, client: ClientProgram) {
     this.#client = client;
@@ -47,6 +51,16 @@ export class Operator {
     this.step = null;
   }
 
+  hasDroppedSince(tick: number): boolean {
+    return this.#dropEndTick >= tick;
+  }
+
+  /** The numbers of replicas that the clients' table may have had since `tick`. */
+  copiesSince(tick: number): readonly number[] {
+    const former = this.#formerCopies.filter(({ endTick }) => endTick >= tick);
+    return [...former.map(({ copies }) => copies), this.copies];
+  }
+
   async #take(step: LifeStep): Promise<void> {
     if ('host' in step)
       return await this.#changeMember(step.kind, this.#dependencies.hosts[step.host] as SimulatedHost);
@@ -58,9 +72,16 @@ export class Operator {
       case 'deploy':
         return await this.#deploy(step.release);
       case 'configure':
-        this.copies = step.copies;
-        return await this.#repeat('configure', (_, table) => table.configure({ copies: step.copies }));
+        return await this.#configure(step.copies);
     }
+  }
+
+  async #configure(copies: number): Promise<void> {
+    const former = { copies: this.copies, endTick: Number.POSITIVE_INFINITY };
+    this.#formerCopies.push(former);
+    this.copies = copies;
+    await this.#repeat('configure', (_, table) => table.configure({ copies }));
+    former.endTick = this.#dependencies.world.timeline.tick;
   }
 
   async #changeMember(kind: Extract<LifeStep, { host: number }>['kind'], host: SimulatedHost): Promise<void> {
@@ -133,9 +154,14 @@ export class Operator {
     // A host that has not noticed the loss yet accepts this move, and must then cancel it. Others refuse it.
     const program = this.#anyProgram();
     const table = program?.table;
+    const { injected } = this.#dependencies.world;
     const excuses = {
       MigrationCancelledError: true,
-      InvalidOptionsError: new RegExp(`it would have no quorum there\\. Start ${host.id},`),
+      // A getter, because the operator may remove the host while the move waits for it.
+      get InvalidOptionsError() {
+        const isRemoved = injected.has(host.id, 'removal');
+        return isRemoved ? /it would have no quorum there|: the hosts are / : /it would have no quorum there/;
+      },
     };
     if (table != null)
       void program?.call(`move to ${host.id}`, () => table.move('stranded', [host.id]), { excuses });
@@ -153,8 +179,7 @@ export class Operator {
       // The drop may find this split in any of its steps.
       table.split('key').catch(() => undefined);
     });
-    world.injected.add(this.#client.id, 'drop');
-    await this.#repeat('drop a table', ({ host }) => dropTable(host, SCRATCH));
+    await this.#drop('drop a table');
     await this.#repeat('create it again', async (program) => {
       if ((await (await open(program)).get('key')) !== undefined)
         world.fail('drop', program.id, 'A new table has a row of the dropped one.');
@@ -166,7 +191,13 @@ export class Operator {
       if (typeof outcome !== 'string' && outcome.result === undefined)
         world.fail('drop', program.id, 'A write to a dropped table succeeds.');
     }
-    await this.#repeat('drop it again', ({ host }) => dropTable(host, SCRATCH));
+    await this.#drop('drop it again');
+  }
+
+  async #drop(description: string): Promise<void> {
+    this.#dropEndTick = Number.POSITIVE_INFINITY;
+    await this.#repeat(description, ({ host }) => dropTable(host, SCRATCH));
+    this.#dropEndTick = this.#dependencies.world.timeline.tick;
   }
 
   /** Makes the call on one host after another, until it succeeds. */

@@ -148,7 +148,7 @@ class HostsRun {
       MAX_STATUS_TICKS,
       async ({ release }) => release.usesShared && this.#promises.checkStatus(client),
     );
-    this.backup = plan.restore ? new HostsBackup(dependencies, this.#tableClients) : restored;
+    this.backup = plan.restore ? new HostsBackup(dependencies, this.#tableClients, this.#operator) : restored;
     this.backup?.addClients(workload, programs);
   }
 

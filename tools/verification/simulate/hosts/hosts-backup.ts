@@ -5,8 +5,10 @@ import { openMachine } from '../../../../runtime/member/machines/open-machine.ts
 import { openTable } from '../../../../runtime/tables/table.ts';
 import type { Programs } from '../deploys/programs.ts';
 import { RestoreCheck } from '../restore-check.ts';
+import type { Operator } from './host-operator.ts';
 import { type HostProgram, TABLES } from './host-program.ts';
 import type { TablePlan } from './hosts-plan.ts';
+import { DEFAULT_COPIES } from './life-plan.ts';
 import type { HostDependencies } from './simulated-host.ts';
 import type { TableClients } from './table-clients.ts';
 import type { Workload } from './workload.ts';
@@ -15,19 +17,23 @@ const MAX_THINK_TICKS = 1000;
 
 export class HostsBackup {
   readonly check: RestoreCheck;
-  /** These two are of the old cluster. */
+  /** These three are of the old cluster. */
   readonly #old: HostDependencies;
   readonly #clients: TableClients | null;
+  readonly #operator: Operator;
   readonly #names: readonly string[];
   /** Of the cluster that runs now. */
   #programs: Programs | null = null;
   /** Undefined until a backup of a table has begun. */
   #scanRestored: ReturnType<TableClients['beginBackup']> | undefined;
+  /** When the first attempt began. The backup may combine the files of several. */
+  #firstTick = Number.POSITIVE_INFINITY;
 
-  constructor(old: HostDependencies, clients: TableClients | null) {
+  constructor(old: HostDependencies, clients: TableClients | null, operator: Operator) {
     const logs = () => new Map([...old.groups.byName].map(([name, { watch }]) => [name, watch.committed]));
     this.#old = old;
     this.#clients = clients;
+    this.#operator = operator;
     this.#names = [SHARED_GROUP, ...old.world.plan.groups.map(({ name }) => name)];
     this.check = new RestoreCheck(old.world, logs, this.#names);
   }
@@ -70,17 +76,31 @@ export class HostsBackup {
 
   #backUp(program: HostProgram): Promise<unknown> {
     this.#scanRestored ??= this.#clients?.beginBackup();
+    const [operator, beganTick] = [this.#operator, program.world.timeline.tick];
     const excuses = {
       // A getter, because the operator may drop a table after the backup has begun.
       get TableDroppedError() {
-        return program.world.injected.has(null, 'drop');
+        return operator.hasDroppedSince(beganTick);
       },
     };
     const backUp = async () => {
       await program.sharedNode();
+      if (this.check.backup !== null) return;
+      this.#firstTick = Math.min(this.#firstTick, beganTick);
       await this.check.backUp(program.member);
+      this.#checkCopies(program);
     };
     return program.call('back up', backUp, { excuses });
+  }
+
+  /** The new cluster is judged by the headers, so they must have what the operator has configured. */
+  #checkCopies({ id, world }: HostProgram): void {
+    for (const { header } of this.check.backup?.tables ?? []) {
+      const { name, copies } = header;
+      const configured = name === TABLES.old ? this.#operator.copiesSince(this.#firstTick) : [DEFAULT_COPIES];
+      if (!configured.includes(copies))
+        world.fail('backup', id, `It has ${copies} replicas of ${name}, not ${configured.join(' or ')}.`);
+    }
   }
 
   async #compare(program: HostProgram): Promise<void> {

@@ -25,7 +25,7 @@ export interface LifePlan {
   readonly steps: readonly LifeStep[];
 }
 
-const DEFAULT_COPIES = 3;
+export const DEFAULT_COPIES = 3;
 
 export function drawLife(random: SeededRandom): LifePlan {
   const founders = random.pick([1, 3, 3, 4]);

@@ -35,3 +35,7 @@ it.each([
 ])('npm run simulate -- --runs 1 %s reports no other history: %s', async (flags) => {
   expect((await runFlags(flags)).failure).toBeNull();
 });
+
+it('a start that restores tables waits until a lack of file descriptors has ended', async () => {
+  expect((await runFlags('--tables --restore --seed 12051')).failure).toBeNull();
+});

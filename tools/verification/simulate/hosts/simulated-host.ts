@@ -5,7 +5,6 @@
 
 import { join } from 'node:path';
 import type { NodeId } from '../../../../generated/vocabulary.ts';
-import { NoRoomError } from '../../../../runtime/base/errors.ts';
 import { messageOf } from '../../../../runtime/base/value-kinds.ts';
 import type { HostStorage } from '../../../../runtime/groups/host-storage.ts';
 import { type RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
@@ -240,11 +239,7 @@ export class SimulatedHost extends SimulatedMachine {
       thrownAtTick.has(code) && causes.some((each) => messageOf(each).includes(code));
     const sinceTick = (code: DiskError) =>
       Math.max(thrownAtTick.get(code) ?? 0, stalledUntilTick, this.heldUntilTick);
-    // A start that restores tables proposes commands, whose rejection does not name the error of the disk.
-    const isRefused = world.plan.isRestored === true && cause instanceof NoRoomError;
-    const lacks = (code: DiskError) =>
-      (isRefused ? thrownAtTick.has(code) : got(code)) &&
-      world.timeline.tick < sinceTick(code) + EXCUSE_TICKS;
+    const lacks = (code: DiskError) => got(code) && world.timeline.tick < sinceTick(code) + EXCUSE_TICKS;
     this.knowsRemoval ||= causes.some((each) => each instanceof HostRemovedError);
     if (got('EIO') || (this.knowsRemoval && world.injected.has(this.id, 'removal'))) return;
     if (opening === undefined) return world.fail('stopped', this.id, String(cause));

@@ -30,7 +30,7 @@ export class TraceValidator {
     if (conflict !== null) throw new MalformedTrace(conflict);
     if (line.kind === 'life') this.figures.group = line.group ?? null;
     this.#isOfCluster ||= isOfCluster(line);
-    if (isServerLine(line)) this.#serverOf(line).take(line, `${this.#path}:${number}`);
+    if (isServerLine(line)) this.#serverOf(line).take(line, `${this.#path}:${number}`, value);
     // The new machine has an empty disk, so it may start in an older term.
     if (line.kind === 'replaced') this.#servers.delete(line.server);
     if (line.kind === 'violation') throw new IllegalTrace(violationText(line));

@@ -123,6 +123,20 @@ describe('a gap', () => {
     expect(stateAfterGap(life, decoded, [])).toMatchObject({ answeredQueries: 3 });
   });
 
+  it('that lacks a field of this spec is malformed, and accuses no server', async () => {
+    const { lines } = await traceWithGap();
+    const position = lines.findIndex((line) => line.startsWith('{"kind":"gap"'));
+    const gap = JSON.parse(lines[position] as string);
+    delete gap.state.currentTerm;
+
+    const verdict = verdictOn(lines.with(position, JSON.stringify(gap)));
+
+    expect(verdict).toMatchObject({
+      line: position + 1,
+      text: expect.stringMatching(/currentTerm is missing/),
+    });
+  });
+
   it('does not hide what is illegal after it', async () => {
     const trace = await traceWithGap();
     const position = trace.lines.findIndex((line) => line.startsWith('{"kind":"gap"'));

@@ -81,12 +81,17 @@ export function plain(
   if (typeof value !== 'object' || value === null) return value;
   if (isBytes(value)) return bytesOf(value);
   if (Array.isArray(value)) return plainItems(value, bytesOf, log);
-  if (isSet(value)) return plainItems([...value], bytesOf, log);
+  // Nearly all objects are literals, and `isSet` and `isMap` are slow.
+  const isLiteral = Object.getPrototypeOf(value) === Object.prototype;
+  if (!isLiteral && isSet(value)) return plainItems([...value], bytesOf, log);
   const object: Record<string, unknown> = {};
-  if (isMap(value)) for (const [name, each] of value) object[String(name)] = plain(each, bytesOf, log);
+  if (!isLiteral && isMap(value))
+    for (const [name, each] of value) object[String(name)] = plain(each, bytesOf, log);
   else
-    for (const [name, each] of Object.entries(value))
+    for (const name of Object.keys(value)) {
+      const each = (value as Readonly<Record<string, unknown>>)[name];
       if (each !== undefined) object[name] = plain(each, bytesOf, log);
+    }
   return object;
 }
 

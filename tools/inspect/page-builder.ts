@@ -7,7 +7,7 @@ import { repository } from '../build/repository.ts';
 /** Modules that only tours and explanations need, which are loaded lazily. */
 const LOADED_LATER =
   'played-tour|situation|(live-)?suggestion|' +
-  'event-fields|node/|tour|guide|task|script-lines|machines|messages/|.*branches|rules/well-formed|state.ts|.*svg|.*raw';
+  '(event|state)-fields|node/|tour|guide|task|script-lines|machines|messages/|.*branches|rules/well-formed|state.ts|.*svg|.*raw';
 
 /** The modules of page/ that the first render needs. */
 const FIRST_PAGE_MODULES =

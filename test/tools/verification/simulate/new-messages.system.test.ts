@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BundledSource } from '../../../../tools/generate/bundled-source.ts';
 import { emitCodec } from '../../../../tools/generate/codec/emit-codec.ts';
-import { emitEventFields } from '../../../../tools/generate/emit/emit-event-fields.ts';
+import { emitEventFields, emitStateFields } from '../../../../tools/generate/emit/emit-event-fields.ts';
 import { emitVocabularies } from '../../../../tools/generate/emit/emit-vocabulary.ts';
 import { type Emitter, translate } from '../../../../tools/generate/generate.ts';
 import { writeFiles } from '../../../../tools/generate/write-files.ts';
@@ -16,7 +16,11 @@ import type { tools as uneditedTools } from './tools-of-messages.ts';
 
 const emitters: readonly Emitter[] = [
   async (source) => emitCodec(source),
-  async (source, charts) => [...emitVocabularies(), emitEventFields(source, charts)],
+  async (source, charts) => [
+    ...emitVocabularies(),
+    emitEventFields(source, charts),
+    ...emitStateFields(source),
+  ],
 ];
 
 const edited = new SpecFixture();

@@ -54,6 +54,12 @@ const RELEASES = [
     dueMs: 1_798_670_343_395,
     history: /from the history .*, and this cluster has/,
   },
+  {
+    commit: '8f76b3c7',
+    file: 'format-9.tgz',
+    dueMs: 1_798_820_454_497,
+    history: /from the history .*, and this cluster has/,
+  },
 ];
 const SOURCES = ['directories', 'backup'] as const;
 
@@ -208,15 +214,18 @@ describe.each(RELEASES)('with the data of commit $commit,', ({ file, dueMs, hist
   });
 });
 
-it('a standalone node of commit 3375d153 has its machine, and the Set and the Map of its actor', async () => {
-  onTestFinished(unpack('format-8.tgz'));
-  const [seen, prices] = expected.basket ?? [];
+it.each(['format-8.tgz', 'format-9.tgz'])(
+  'the standalone node of %s has its machine and actor',
+  async (file) => {
+    onTestFinished(unpack(file));
+    const [seen, prices] = expected.basket ?? [];
 
-  const node = await openNode({ dataDir: copyOf('standalone'), machines: [shop, actorStore] });
-  onTestFinished(() => node.stop());
+    const node = await openNode({ dataDir: copyOf('standalone'), machines: [shop, actorStore] });
+    onTestFinished(() => node.stop());
 
-  const baskets = openActors(node, createMachine({ id: 'basket' }));
-  const basket = await whenPossible(() => baskets.getSnapshot('one'));
-  expect(basket?.context).toEqual({ seen: new Set(seen), prices: new Map(prices) });
-  expect([...(await openMachine(node, shop).state.stock.entries())]).toEqual(expected['standalone stock']);
-});
+    const baskets = openActors(node, createMachine({ id: 'basket' }));
+    const basket = await whenPossible(() => baskets.getSnapshot('one'));
+    expect(basket?.context).toEqual({ seen: new Set(seen), prices: new Map(prices) });
+    expect([...(await openMachine(node, shop).state.stock.entries())]).toEqual(expected['standalone stock']);
+  },
+);

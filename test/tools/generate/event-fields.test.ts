@@ -94,3 +94,15 @@ it.each([
 
   expect(emit).toThrow(/state.ts:1\n.*A field of the state .* traces cannot contain.*Fix: Use a number/s);
 });
+
+it.each([
+  'ServerState { patience: number }',
+  'ServerState { lastLogTerm: number }',
+  'ServerState { transfer: Transfer } export interface Transfer { isTold: boolean }',
+])('a name that traces use for another value is refused: %s', (declaration) => {
+  const fixture = new SpecFixture();
+  fixtures.push(fixture);
+  fixture.write({ 'spec/state.ts': `export interface ${declaration}` });
+
+  expect(() => emitStateFields(new SpecSource(fixture.root))).toThrow(/Traces use the name.*Fix: Rename/s);
+});

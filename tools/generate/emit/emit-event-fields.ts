@@ -3,6 +3,7 @@
  * data, so that tools can create, decode and check them.
  */
 
+import { tracedNames, tracedNestedNames } from '../../../runtime/raft/trace/trace-view.ts';
 import type { Chart } from '../chart.ts';
 import { isOptionalWithoutDefault, UNION } from '../codec/read-message-shapes.ts';
 import { type GeneratedFile, Printer } from '../printer.ts';
@@ -46,6 +47,7 @@ export function emitStateFields(source: SpecSource): readonly GeneratedFile[] {
   const refusals = new Refusals();
   const types = new FieldTypeTexts(source, refusals, 'state');
   const fields = types.ofState(state.getType());
+  refuseTakenNames(source, refusals);
   refusals.throwIfAny();
 
   const printer = new Printer('state-fields.ts', 'spec/state.ts');
@@ -55,6 +57,20 @@ export function emitStateFields(source: SpecSource): readonly GeneratedFile[] {
   printer.doc('The fields of the state of a server.');
   printer.print(`export const stateFields = ${fields} satisfies ${declared('Fields')};`);
   return [printer.file()];
+}
+
+/** The names under which traces record other fields of these types. */
+const takenNames = {
+  ServerState: ['lastLogIndex', 'lastLogTerm', ...Object.values(tracedNames)],
+  FollowerProgress: Object.values(tracedNestedNames.followers),
+  Transfer: Object.values(tracedNestedNames.transfer),
+};
+
+function refuseTakenNames(source: SpecSource, refusals: Refusals): void {
+  for (const [owner, names] of Object.entries(takenNames))
+    for (const name of names)
+      for (const field of source.typeNamed(owner)?.getType().getProperty(name)?.getDeclarations() ?? [])
+        refusals.add(source.location(field), `Traces use the name ${name} for another value.`, 'Rename it.');
 }
 
 const declaredTypes = `/** The type of a field. \`name\` is the name of a branded type, such as Term, or of an interface. */

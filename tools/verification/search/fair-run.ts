@@ -132,7 +132,7 @@ class FairRun {
     for (let count = 0; count < delays.followerProgress.probeRetry; count += 1)
       this.#expire(leader, heartbeat);
     for (const { id, role, inFlight } of [...this.#serverAt(leader).live.followers.values()]) {
-      if (role.endsWith('free') && inFlight.length === 0) continue;
+      if (role.split('.').includes('free') && inFlight.length === 0) continue;
       const event = { type: 'FollowerTimeout', id, timer: 'probeRetry' } as const;
       this.#run.take({ kind: 'event', server: leader, event });
       this.#settle();

@@ -23,7 +23,8 @@ export function readVariants(): readonly Variant[] {
 export function staleNotice({ name, patch }: Variant): string | null {
   // Without a repository, git resolves the paths in this folder, even if a larger one contains it.
   const env = { ...process.env, GIT_DIR: '' };
-  const { status } = spawnSync('git', ['apply', '--check', patch], { cwd: repository, env });
+  const { status, error } = spawnSync('git', ['apply', '--check', patch], { cwd: repository, env });
+  if (error !== undefined) throw error;
   return status === 0
     ? null
     : `The variant ${name} no longer applies. ${folder}/README.md says how to update it.`;

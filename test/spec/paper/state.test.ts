@@ -33,13 +33,15 @@ test('a copy of a candidate has its own set of votes (§5.2)', () => {
 });
 
 test('copyServerState copies every Set and Map, also those that an edit has added (Figure 2)', () => {
-  const { server } = candidate().saved();
+  const { server } = leader({ term: 2, log: [1] }).saved();
+  const collectionsOf = (state: typeof server) =>
+    [state, ...state.followers.values()]
+      .flatMap((each) => Object.entries(each))
+      .filter(([, value]) => value instanceof Set || value instanceof Map);
 
-  const copy = copyServerState(server);
+  const copied = collectionsOf(copyServerState(server)).map(([, value]) => value);
 
-  const isCollection = (value: unknown) => value instanceof Set || value instanceof Map;
-  const collections = Object.entries(server).filter(([, value]) => isCollection(value));
-  expect(collections.filter(([name, value]) => Reflect.get(copy, name) === value)).toEqual([]);
+  expect(collectionsOf(server).filter(([, value]) => copied.includes(value))).toEqual([]);
 });
 
 test('a copy shares no pending requests with the original (Figure 2)', () => {

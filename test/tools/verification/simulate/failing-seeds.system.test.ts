@@ -12,6 +12,12 @@ const ADVICE =
 it.each([
   ['--slow --seed 5015', 'a lock expires while its member receives a snapshot', 'lock', /lost its lock/],
   [
+    '--slow --seed 12045',
+    'a lock expires while a new leader probes its member for 3 s, and then sends it a snapshot',
+    'lock',
+    /lost its lock/,
+  ],
+  [
     '--slow --seed 12017',
     'a late vote causes a second election, and then the successor needs a voter that lacks a snapshot',
     'transfer',

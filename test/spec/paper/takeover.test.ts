@@ -5,6 +5,7 @@ import { accepted, appendEntries, preVote } from './events.ts';
 import { members } from './members.ts';
 import { safety } from './safety-tag.ts';
 import { follower, type Given, leader, preCandidate } from './server-fixture.ts';
+import { asks, sending } from './snapshot-sender.ts';
 
 const leaseLimits = { minimumElectionTimeoutMs: 100, clockDrift: 0 };
 const gone = (peer = 'n2', uptimeMs = 100) => ({ type: 'PeerGone', peer: peer as NodeId, uptimeMs }) as const;
@@ -83,6 +84,14 @@ test(
     ]);
   },
 );
+
+test('the chunks of a snapshot also say that their leader wants a lease (thesis §6.4.1)', safety, () => {
+  const leading = sending({ leaseLimits }).step({ type: 'ClientRead', token: 1, count: 1, atMs: 5 });
+
+  leading.step(asks(10));
+
+  expect(leading.last.to('n3')).toMatchObject([{ type: 'InstallSnapshotRequest', leaseWish: 'yes' }]);
+});
 
 describe('a pre-candidate that gets a request for a pre-vote (thesis §9.6)', () => {
   test.each([

@@ -14,6 +14,10 @@ it('a project made from Raft gets a safety violation from a scenario whose run i
   const { changes } = (event ?? {}) as Partial<ReconfigurationRequested>;
   if (changes?.length === 1 && changes[0]?.kind === 'update') return state.pendingChange !== null;`;
   writeFileSync(path, original.replace('changeIsUnderWay(state: ServerState): boolean {', updatesOverlap));
+  // The search notices that edit only by luck. With this one it always breaks a lemma, which must not hide
+  // the scenario's violation.
+  const sender = join(raft, 'spec/rules/progress/send-snapshot.ts');
+  writeFileSync(sender, readFileSync(sender, 'utf8').replace('leader.leaseWish', "'no'"));
 
   const { code, text } = runRaftchart(raft, ['verify', '--json']);
 

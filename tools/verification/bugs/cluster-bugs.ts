@@ -195,7 +195,7 @@ const ofMembers: readonly KnownBug[] = [
     id: 'caught-up-by-snapshot-unseen',
     name: 'a learner that has installed a snapshot never counts as caught up',
     why: 'A learner that has received a snapshot is never promoted.',
-    simulation: { mode: 'cluster', firstSeed: 179 },
+    simulation: { mode: 'cluster', firstSeed: 190 },
     changes: [
       {
         path: 'spec/rules/progress/send-snapshot.ts',

@@ -92,7 +92,7 @@ export const snapshotBugs: readonly KnownBug[] = [
     id: 'snapshot-of-two-leaders',
     name: 'a follower continues the snapshot of one leader with the chunks of another',
     why: 'Their bytes may differ, and the state machine restores the mixture.',
-    simulation: { mode: 'cluster', firstSeed: 159 },
+    simulation: { mode: 'cluster', firstSeed: 38 },
     path: install,
     from: 'incoming.from === from ||',
     to: 'from !== null ||',

@@ -82,7 +82,7 @@ export const deployBugs: readonly KnownBug[] = [
     id: 'no-op-is-cached',
     name: 'a session caches the result of a change that did not apply',
     why: 'The call is never applied, and never gets another result.',
-    simulation: { mode: 'deploys', check: 'L2', firstSeed: 201 },
+    simulation: { mode: 'deploys', check: 'L2', firstSeed: 202 },
     path: sessions,
     from: ' && returned !== this.noOp',
     to: '',

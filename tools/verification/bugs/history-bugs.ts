@@ -62,7 +62,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'backup-compares-only-indexes',
     name: 'a backup replaces any file with a lower log index',
     why: 'A cluster that lacks the data overwrites the last good backup.',
-    simulation: { mode: 'histories', check: 'backup', firstSeed: 1 },
+    simulation: { mode: 'histories', check: 'backup', firstSeed: 2 },
     path: 'runtime/node/backup/lineage.ts',
     from: 'isSameHistory = id === (now.history?.id ?? NO_ID)',
     to: 'isSameHistory = true',

@@ -73,9 +73,9 @@ export function refuseInstallSnapshotRequest(message: InstallSnapshotRequest): s
   if (snapshot.lastIncludedTerm > term)
     return `lastIncludedTerm ${snapshot.lastIncludedTerm} is newer than term ${term}.`;
   const end = offset + data.length;
-  if (end > snapshot.bytes) return `A chunk ends at ${end} of ${snapshot.bytes} bytes.`;
+  if (end > snapshot.bytes) return `A piece ends at ${end} of ${snapshot.bytes} bytes.`;
   if (done !== (end === snapshot.bytes))
-    return `A chunk that ends at ${end} of ${snapshot.bytes} is ${done ? '' : 'not '}the last.`;
+    return `A piece that ends at ${end} of ${snapshot.bytes} is ${done ? '' : 'not '}the last.`;
   return refuseLastTerm(term);
 }
 

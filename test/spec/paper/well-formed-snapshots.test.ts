@@ -28,13 +28,13 @@ describe('a piece of a snapshot', () => {
     expect([refuse(0), refuse(10), refuse(20)]).toEqual([null, null, null]);
     expect(refuse(0, {}, snapshotMark(4, 2, 0))).toBe(null);
     expect(refuse(0, { term: lastTerm })).toBe(null);
-    expect(refuse(20, { data: new Uint8Array(6) })).toBe('A chunk ends at 26 of 25 bytes.');
-    expect(refuse(26, { data: new Uint8Array(0) })).toBe('A chunk ends at 26 of 25 bytes.');
+    expect(refuse(20, { data: new Uint8Array(6) })).toBe('A piece ends at 26 of 25 bytes.');
+    expect(refuse(26, { data: new Uint8Array(0) })).toBe('A piece ends at 26 of 25 bytes.');
   });
 
   test('is marked as the last one exactly if it ends with the snapshot (Figure 13)', () => {
-    expect(refuse(20, { done: false })).toBe('A chunk that ends at 25 of 25 is not the last.');
-    expect(refuse(10, { done: true })).toBe('A chunk that ends at 20 of 25 is the last.');
+    expect(refuse(20, { done: false })).toBe('A piece that ends at 25 of 25 is not the last.');
+    expect(refuse(10, { done: true })).toBe('A piece that ends at 20 of 25 is the last.');
   });
 
   test('is sent by a leader, with a term from 1 on that allows another election (§5.2)', () => {

@@ -135,6 +135,15 @@ const tableBugs: readonly KnownBug[] = [
     from: 'this.#latest.get(key) ?? []',
     to: '[] as Turn[]',
   },
+  {
+    id: 'map-writes-overlap',
+    name: 'a write to a map is sent while an earlier one of its key is in flight',
+    why: 'A leader that hands over refuses the earlier one, which then overwrites the later one.',
+    simulation: { mode: 'tables', check: 'order', firstSeed: 2 },
+    path: 'runtime/member/maps/map-writes.ts',
+    from: 'return this.#sendFirst(write, abort);',
+    to: 'return this.#send(write, abort);',
+  },
 ];
 
 const planner = 'runtime/tables/planner';

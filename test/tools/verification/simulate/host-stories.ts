@@ -183,6 +183,11 @@ export const stories: readonly Story[] = [
     planOf: (seed) => story(seed, table(3000, { clients: 1, overlappingWrites: 3 })),
   },
   {
+    promise: 'the writes of a host to one key of a map keep their order during a handover',
+    bug: 'map-writes-overlap',
+    planOf: (seed) => story(seed, { ...group('map'), ticks: 10_000 }),
+  },
+  {
     promise: 'the replicas of a lost host are replaced',
     bug: 'lost-replica-kept',
     planOf: (seed) => life(seed, [lose, join]),

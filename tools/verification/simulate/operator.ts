@@ -4,10 +4,10 @@
  */
 
 import type { Configuration, MemberChange, NodeId } from '../../../generated/vocabulary.ts';
-import { RaftError } from '../../../runtime/base/errors.ts';
 import { changedConfiguration } from '../../../spec/rules/member-changes.ts';
 import { isJoint, membersOf, votes } from '../../../spec/rules/membership.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
+import { isExcused } from './excuses.ts';
 import type { Fault } from './faults.ts';
 import type { Membership } from './membership.ts';
 import type { SimulatedServer } from './simulated-server.ts';
@@ -136,7 +136,12 @@ export class Operator {
   }
 
   #checkRejection({ server, what }: Request, cause: unknown): void {
-    if (!(cause instanceof RaftError)) this.#world.fail('client error', server.id, String(cause));
+    const excuses = {
+      NotLeaderError: true,
+      ReconfigurationRefusedError: what === 'reconfigure',
+      TransferRefusedError: what === 'transfer',
+    };
+    if (!isExcused(cause, excuses)) this.#world.fail('client error', server.id, String(cause));
     this.#world.note('refusal', { server: server.id, what, cause: String(cause) });
   }
 

@@ -10,6 +10,7 @@ import { RaftNode } from '../../member/raft-node.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { HostTables, tablesOfHosts } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
+import { TableDroppedError } from '../../tables/table-errors.ts';
 import { fromJson } from '../base/json.ts';
 import type { History } from '../cluster/history.ts';
 import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
@@ -107,8 +108,15 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
   }
   for (const { name, access } of tables) {
     beginItem(labelOf({ name }));
-    await writer.beginItem(headerOf(name, access.record()));
-    await copyTable(access, writer, (source as RaftHost).clock);
+    const rollBack = writer.savepoint();
+    try {
+      await writer.beginItem(headerOf(name, access.record()));
+      await copyTable(access, writer, (source as RaftHost).clock);
+    } catch (cause) {
+      if (!(cause instanceof TableDroppedError)) throw cause;
+      // The drop is committed, so the backup is as if it had come first. The other tables still need theirs.
+      rollBack();
+    }
   }
   await writer.end();
 }

@@ -7,10 +7,13 @@ import { connect, openTable as openRemoteTable } from '../../../runtime/entry-po
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
-import { backUp } from '../../../runtime/node/backup/back-up.ts';
+import { backUp, streamBackup } from '../../../runtime/node/backup/back-up.ts';
+import { saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
+import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import { restoreTable } from '../../../runtime/node/backup/restore-table.ts';
 import { saveTables } from '../../../runtime/node/backup/save-tables.ts';
+import { environmentOf } from '../../../runtime/node/system/system-environment.ts';
 import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
@@ -24,8 +27,8 @@ const tableOf = (host: RaftHost, name: keyof typeof TABLES) =>
   whenPossible(() => openTable(host, name, { splitBy: TABLES[name] }));
 const tokenOf = (host: RaftHost) => whenPossible(() => host.locks.request('invoice', ({ token }) => token));
 
-async function filledHosts() {
-  const cluster = await LibraryCluster.prepare('h1', 'h2', 'h3');
+async function filledHosts(others = ['h2', 'h3']) {
+  const cluster = await LibraryCluster.prepare('h1', ...others);
   const hosts = await cluster.hosts();
   for (const name of ['orders', 'carts'] as const) {
     const [table] = await Promise.all(hosts.map((host) => tableOf(host, name)));
@@ -126,6 +129,32 @@ it('one table can be restored from the backup of the cluster, which a node refus
   expect(await dataOf(hosts[0])).toEqual(FILLED);
   await expect(restoreTable(hosts[0], 'cart', [file])).rejects.toThrow('has no table of that name');
   await expect((await LibraryCluster.restored(file, 'n1')).node('n1')).rejects.toThrow('Use openHost');
+});
+
+it.each([
+  ['before its turn', 'carts', ['orders', undefined]],
+  ['while it is copied', 'orders', [undefined, 'carts']],
+])('a backup keeps the other data if a table is dropped %s', async (_, dropped, rows) => {
+  const [file, { hosts }] = [newFile(), await filledHosts([])];
+  const [host] = hosts;
+  let item = '';
+  let dropping: Promise<unknown> | undefined;
+  const fill = (sink: BackupSink) =>
+    streamBackup(
+      host,
+      async (bytes, offset) => {
+        await sink(bytes, offset);
+        if (item === 'the table "orders"') dropping ??= dropTable(host, dropped);
+        await dropping;
+      },
+      { onProgress: (progress) => ({ item } = progress) },
+    );
+
+  const { items } = await saveBackup(environmentOf(host), file, fill);
+
+  expect(items).toHaveLength(2);
+  const [restored] = await (await LibraryCluster.restored(file, 'x')).hosts();
+  expect(await dataOf(restored)).toEqual([...rows, 'green', 7]);
 });
 
 it('a group on other hosts is not left out silently, and their backups can be combined', async () => {

@@ -25,14 +25,21 @@ const DUE_SHARE = 1 / 8;
 const BYTES_PER_MS = 64 * 1024;
 /** A reader that delays a command for this long loses its files, well before requests time out. */
 const MAX_DELAY_MS = 2000;
+/** So do readers that stand still for this long while a backup waits, because no command may come. */
+const MAX_STANDSTILL_MS = 20_000;
 const RETRY_MS = 1000;
 const POLL_MS = 20;
 const CHUNK_BYTES = 256 * 1024;
+
+const OUTRUN_ADVICE = 'If this recurs, write less meanwhile, or raise maxUnsavedBytes of onDisk().';
+const STANDSTILL_ADVICE = 'It stood still while a backup waited. Check the disk that it writes to.';
 
 /** It waits for a snapshot that covers `index`, and then reads that. */
 interface Backup {
   readonly index: number;
   offset: number;
+  /** While it waits for other readers: the sum of their offsets, and since when that is unchanged. */
+  blockedBy?: { readonly offsets: number; readonly sinceMs: number } | undefined;
 }
 
 interface SaveScheduleDependencies {
@@ -75,8 +82,9 @@ export class SaveSchedule {
     const isDue = this.#unsavedShare() >= DUE_SHARE || isFull || this.#backups.size > 0;
     if (!isDue || !snapshotIsPossible(server) || settings.clock.nowMs() < this.#retryAtMs) return;
     if (this.#hasReaders()) {
-      if (this.#delayMs() < MAX_DELAY_MS) return;
-      this.#dropReaders();
+      if (this.#delayMs() >= MAX_DELAY_MS) this.#dropReaders(OUTRUN_ADVICE);
+      else if (this.#standstillMs() >= MAX_STANDSTILL_MS) this.#dropReaders(STANDSTILL_ADVICE);
+      else return;
     }
     this.#retryAtMs = settings.clock.nowMs() + RETRY_MS;
     onEvent({ type: 'CompactionRequested' });
@@ -155,13 +163,26 @@ export class SaveSchedule {
 
   /** Half of the limit is free. The other half follows the progress of the foremost reader. */
   #outrunsReaders(): boolean {
-    const { snapshot, followers } = this.#dependencies.server;
+    const { snapshot } = this.#dependencies.server;
     if (snapshot === null || !this.#hasReaders()) return false;
-    const offset = Math.max(
+    return this.#unsavedShare() > (1 + Math.max(...this.#offsets()) / snapshot.bytes) / 2;
+  }
+
+  #offsets(): number[] {
+    return [
       ...[...this.#backups].map((backup) => backup.offset),
-      ...[...followers.values()].map(({ snapshotOffset }) => snapshotOffset),
-    );
-    return this.#unsavedShare() > (1 + offset / snapshot.bytes) / 2;
+      ...[...this.#dependencies.server.followers.values()].map(({ snapshotOffset }) => snapshotOffset),
+    ];
+  }
+
+  /** For how long the oldest waiting backup has seen no reader advance. */
+  #standstillMs(): number {
+    const backup = [...this.#backups].find((each) => !this.#isCovered(each));
+    if (backup === undefined) return 0;
+    const nowMs = this.#dependencies.settings.clock.nowMs();
+    const offsets = this.#offsets().reduce((sum, offset) => sum + offset);
+    if (backup.blockedBy?.offsets !== offsets) backup.blockedBy = { offsets, sinceMs: nowMs };
+    return nowMs - backup.blockedBy.sinceMs;
   }
 
   #delayMs(): number {
@@ -172,11 +193,10 @@ export class SaveSchedule {
     return nowMs - (this.#delayed?.sinceMs ?? nowMs);
   }
 
-  #dropReaders(): void {
+  #dropReaders(advice: string): void {
     const what = this.isPinned ? 'A backup has failed' : 'The transfer to a member begins again';
-    const detail =
-      `${what}, because the state machine had to be saved before its files were read to the end. If this ` +
-      'recurs, write less meanwhile, or raise maxUnsavedBytes of onDisk().';
+    const why = 'the state machine had to be saved before its files were read to the end';
+    const detail = `${what}, because ${why}. ${advice}`;
     for (const backup of this.#backups) if (this.#isCovered(backup)) this.#backups.delete(backup);
     this.#dependencies.settings.onProblem({ kind: 'snapshotRefused', peer: null, detail });
   }

@@ -142,6 +142,39 @@ it('a backup that stands still fails, and no write does', async () => {
   expect(problems).toEqual([expect.stringContaining('A backup has failed')]);
 });
 
+it('a backup does not wait for ever for a follower whose disk hangs in a transfer', async () => {
+  const { n1, n3, problems, pass, add } = await beforeTransfer();
+  await n3.start();
+  while (n3.counter.receivedBytes < MEBIBYTE) await pass(1);
+  n3.machine.drive.syncTicks = 1e9;
+  await add(1);
+  let hasBegun = false;
+
+  void n1.node.captureState().then(() => (hasBegun = true));
+  await pass(30_000);
+
+  expect(hasBegun).toBe(true);
+  expect(problems).toEqual([expect.stringMatching(/^The transfer.*stood still/)]);
+});
+
+it('a backup waits for a slow one, but not for one that stands still', async () => {
+  const { n1, pass, finish, add } = await cluster();
+  const { source } = await finish(n1.node.captureState());
+  await add(1);
+  let hasBegun = false;
+  void n1.node.captureState().then(() => (hasBegun = true));
+
+  for (let chunks = 0; chunks < 4; chunks += 1) {
+    await pass(10_000);
+    source.next();
+  }
+  expect(hasBegun).toBe(false);
+  await pass(30_000);
+
+  expect(hasBegun).toBe(true);
+  expect(() => source.next()).toThrow(/Cannot finish the backup/);
+});
+
 it('a follower that rejects the files of the leader keeps its own, also over a restart', async () => {
   const { n1, n3, problems, pass } = await beforeTransfer();
   const file = { ...n3.counter.file };

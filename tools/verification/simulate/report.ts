@@ -60,9 +60,12 @@ export function textOfReport(report: Report): string {
     `${number.format(seconds)} s, ${number.format(report.coreStepsPerSecond)} core steps/s; ` +
       `${number.format(report.coreStepsPerProcessorSecond)} per CPU second`,
     `digest ${report.digest}`,
-    `${report.untakenBranches.length} of ${allBranches.length} transitions were never taken`,
   ];
-  if (seeds > 1) for (const index of report.untakenBranches) lines.push(`  ${branchText(index)}`);
+  // Some modes do not watch the core, and so cannot tell which transitions it has taken.
+  if (coreSteps > 0) {
+    lines.push(`${report.untakenBranches.length} of ${allBranches.length} transitions were never taken`);
+    if (seeds > 1) for (const index of report.untakenBranches) lines.push(`  ${branchText(index)}`);
+  }
   for (const failure of report.failures.slice(0, 20)) lines.push(...failureLines(failure));
   if (report.failures.length > 20) lines.push(`… and ${report.failures.length - 20} more failed seeds`);
   if (report.shrunk !== null) {

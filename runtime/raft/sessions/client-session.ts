@@ -93,7 +93,19 @@ interface Call {
  * unused session eventually expires.
  */
 export async function openSession(node: ProposingNode): Promise<ClientSession> {
-  const { payload } = readResponse(await node.propose(encodeCommand({ kind: 'open' })));
+  let response: Uint8Array;
+  try {
+    response = await node.propose(encodeCommand({ kind: 'open' }));
+  } catch (cause) {
+    if (!(cause instanceof RequestTimeoutError && cause.outcome === 'unknown')) throw cause;
+    // That error is about a command of the caller, and may forbid a retry.
+    throw new RequestTimeoutError(
+      'Cannot open a session before the deadline: this server is catching up, or no majority has responded. ' +
+        'Try again, which is safe.',
+      'unknown',
+    );
+  }
+  const { payload } = readResponse(response);
   if (payload.length !== Float64Array.BYTES_PER_ELEMENT) throw new NoSessionsError();
   return new ClientSession(node, decodeNumber(payload));
 }

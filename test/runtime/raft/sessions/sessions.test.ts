@@ -5,6 +5,7 @@ import {
   InvalidOptionsError,
   NoLeaderError,
   OutcomeUnknownError,
+  RequestTimeoutError,
 } from '../../../../runtime/base/errors.ts';
 import {
   ClientSession,
@@ -353,6 +354,16 @@ describe('a client with a session', () => {
     await cluster.settle();
     expect(cluster.node('n1').status().lastLogIndex).toBe(before);
     await cluster.stop();
+  });
+
+  it('is told to try again if opening its session times out', async () => {
+    const node = { propose: () => Promise.reject(new RequestTimeoutError('Do not retry it.', 'unknown')) };
+
+    await expect(openSession(node)).rejects.toMatchObject({
+      name: 'RequestTimeoutError',
+      outcome: 'unknown',
+      message: expect.stringMatching(/^Cannot open a session.* Try again/),
+    });
   });
 
   it('gets an error if the machine has no sessions', async () => {

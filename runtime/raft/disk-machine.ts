@@ -213,7 +213,7 @@ class GuardedFiles implements MachineFiles {
   #failed(method: string, what: string, cause?: unknown): StorageFailedError {
     return new StorageFailedError(
       `Cannot use the state machine in ${this.directory}: ${method}() ${what}. Check its disk and its code, ` +
-        'then start the server again.',
+        'then start the server again. If its files are damaged, replace this member.',
       { cause },
     );
   }

@@ -14,7 +14,7 @@ import { SharedBuffer } from '../../base/shared-buffer.ts';
 import { kindOf } from '../../base/value-kinds.ts';
 import type { Clock } from '../clock/clock.ts';
 import { NO_INDEX } from '../empty-log.ts';
-import { raisesVersion, type VersionedMachine } from '../machine-version.ts';
+import { decodeVersion, raisesVersion, type VersionedMachine } from '../machine-version.ts';
 import { isSlicedWork, type SlicedWork, type StateMachine } from '../state-machine.ts';
 import { ShortageError } from '../storage/storage-errors.ts';
 import { quietly } from './guarded-snapshots.ts';
@@ -198,7 +198,8 @@ export class EntryApplier {
     try {
       this.#dependencies.stateMachine.applyVersion?.(command);
     } catch (cause) {
-      throw cause instanceof RaftError ? cause : new CommandFailedError({ index, command }, cause);
+      if (cause instanceof RaftError) throw cause;
+      throw new CommandFailedError({ index, command, version: decodeVersion(command) }, cause);
     }
     return noResult;
   }

@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import {
   backUp,
   onDisk,
@@ -126,6 +126,21 @@ it('a machine in memory moves to disk through its snapshot, which is restored on
   }
 
   expect(counter.restores).toBe(1);
+});
+
+it('a migration that fails is reported with its version, not as a command', async () => {
+  const counter = Object.assign(new SavedCounter(), {
+    onVersion(version: number) {
+      if (version === 2) throw new Error('no such table');
+    },
+  });
+
+  const failure = await new Promise((onFailure) => {
+    const options = { dataDir: newDirectory(), stateMachine: onDisk(counter), machineVersion: 2, onFailure };
+    openNode(options).then((node) => onTestFinished(() => node.stop()), onFailure);
+  });
+
+  expect(String(failure)).toMatch(/switch to version 2 .* onVersion\(\) has thrown: .*no such table/);
 });
 
 it('an asynchronous read stops the node, instead of backing up zeros', async () => {

@@ -137,6 +137,12 @@ it('a full database throws, which stops the server', async () => {
   expect(() => apply('openAccount', 'x'.repeat(100_000), 1)).toThrow('full');
 });
 
+it('an async command is refused, because its error would undo nothing', () => {
+  const commands = { pay: async (sql: Sql) => sql('DELETE FROM accounts') };
+
+  expect(() => sqliteMachine({ ...first, commands })).toThrow('pay is async');
+});
+
 it('a query cannot write', async () => {
   const { query } = await savedWith('Ann');
 

@@ -15,7 +15,7 @@ import { fromJson } from '../base/json.ts';
 import type { History } from '../cluster/history.ts';
 import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
 import { environmentOf } from '../system/system-environment.ts';
-import { copyTable, pause, RETRY_MS } from './back-up-table.ts';
+import { copyTable, MAX_ATTEMPTS, pause, RETRY_MS } from './back-up-table.ts';
 import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
 import { historyOfGroup, markOfTables } from './take-mark.ts';
@@ -77,6 +77,17 @@ export async function backUp(
 
 /** Like `backUp`, but passes the bytes of the file to `sink`. */
 export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await writeAll(source, sink, options);
+    } catch (cause) {
+      // Leaving the table out would lose rows that were moved elsewhere before the drop. So begin again.
+      if (!(cause instanceof TableDroppedError) || attempt === MAX_ATTEMPTS) throw cause;
+    }
+  }
+}
+
+async function writeAll(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
   const { signal, onProgress, allowMissing } = options;
   const createdMs = environmentOf(source).clock.unixMs();
   const { groups, tables, missing, directory } =
@@ -108,15 +119,8 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
   }
   for (const { name, access } of tables) {
     beginItem(labelOf({ name }));
-    const rollBack = writer.savepoint();
-    try {
-      await writer.beginItem(headerOf(name, access.record()));
-      await copyTable(access, writer, (source as RaftHost).clock);
-    } catch (cause) {
-      if (!(cause instanceof TableDroppedError)) throw cause;
-      // The drop is committed, so the backup is as if it had come first. The other tables still need theirs.
-      rollBack();
-    }
+    await writer.beginItem(headerOf(name, access.record()));
+    await copyTable(access, writer, (source as RaftHost).clock);
   }
   await writer.end();
 }

@@ -211,14 +211,6 @@ export class BackupWriter {
     this.#offset = this.#sectionOffset;
   }
 
-  /** Call this between two items. The result drops all that has been added since. */
-  savepoint(): () => void {
-    const offset = this.#offset;
-    return () => {
-      this.#offset = offset;
-    };
-  }
-
   end(): Promise<void> {
     return this.#appendFrame('end', new Uint8Array(0));
   }

@@ -132,19 +132,25 @@ it('one table can be restored from the backup of the cluster, which a node refus
 });
 
 it.each([
-  ['before its turn', 'carts', ['orders', undefined]],
-  ['while it is copied', 'orders', [undefined, 'carts']],
-])('a backup keeps the other data if a table is dropped %s', async (_, dropped, rows) => {
+  ['before its turn', 'carts', 'orders', ['carts', undefined]],
+  ['while it is copied', 'orders', 'carts', [undefined, 'orders']],
+] as const)('a backup has a row that has left a table which is dropped %s', async (_, from, to, rows) => {
   const [file, { hosts }] = [newFile(), await filledHosts([])];
   const [host] = hosts;
   let item = '';
   let dropping: Promise<unknown> | undefined;
+  const moveAndDrop = async () => {
+    const [source, target] = [await tableOf(host, from), await tableOf(host, to)];
+    await target.set('ann', await source.get('ann'));
+    await openMap(host, 'settings').set('colour', 'red');
+    await dropTable(host, from);
+  };
   const fill = (sink: BackupSink) =>
     streamBackup(
       host,
       async (bytes, offset) => {
         await sink(bytes, offset);
-        if (item === 'the table "orders"') dropping ??= dropTable(host, dropped);
+        if (item === 'the table "orders"') dropping ??= moveAndDrop();
         await dropping;
       },
       { onProgress: (progress) => ({ item } = progress) },
@@ -154,7 +160,7 @@ it.each([
 
   expect(items).toHaveLength(2);
   const [restored] = await (await LibraryCluster.restored(file, 'x')).hosts();
-  expect(await dataOf(restored)).toEqual([...rows, 'green', 7]);
+  expect(await dataOf(restored)).toEqual([...rows, 'red', 7]);
 });
 
 it('a group on other hosts is not left out silently, and their backups can be combined', async () => {

@@ -143,6 +143,18 @@ it('an async command is refused, because its error would undo nothing', () => {
   expect(() => sqliteMachine({ ...first, commands })).toThrow('pay is async');
 });
 
+it.each(['COMMIT', ' end transaction'])('%s is refused, or a start would repeat commands', async (text) => {
+  const { machine, directory, apply, query } = await savedWith('Ann');
+  apply('openAccount', 'Bob', 1);
+
+  expect(apply('run', text)).toEqual({ error: 'Only a save may commit' });
+
+  await machine.close();
+  await machine.open(directory);
+  expect(query()).toEqual([{ name: 'Ann' }]);
+  expect(() => sqliteMachine({ ...first, schema: `${first.schema}; COMMIT` })).toThrow('Only a save');
+});
+
 it('a query cannot write', async () => {
   const { query } = await savedWith('Ann');
 

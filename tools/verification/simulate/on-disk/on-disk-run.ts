@@ -61,12 +61,22 @@ export class OnDiskRun {
       await backup;
     }
     await this.#heal();
-    if (clients.backup === null || random.chance(0.5)) return;
+    if (clients.backup !== null && !random.chance(0.5)) await this.#restore(clients.backup);
+    // Each backup so far may have failed with an excuse.
+    clients.backup = null;
+    await this.#expect('No backup succeeds.', async () => {
+      await clients.backUp(random.pick(servers));
+      return clients.backup !== null;
+    });
+  }
+
+  async #restore({ file, acknowledged }: NonNullable<ListClients['backup']>): Promise<void> {
+    const [clients, servers] = [this.#clients, this.#servers];
     this.#world.healed = false;
-    clients.acknowledged = clients.backup.acknowledged;
+    clients.acknowledged = acknowledged;
     clients.sessions.clear();
     clients.isPaused = false;
-    for (const server of servers) server.install(clients.backup.file);
+    for (const server of servers) server.install(file);
     await Promise.all(servers.map((server) => this.#hit(server, ['open', ...RESTORE_STEPS, ...SAVE_STEPS])));
     await this.#heal();
   }

@@ -10,12 +10,11 @@ import { RaftNode } from '../../member/raft-node.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { HostTables, tablesOfHosts } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
-import { TableDroppedError } from '../../tables/table-errors.ts';
 import { fromJson } from '../base/json.ts';
 import type { History } from '../cluster/history.ts';
 import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
 import { environmentOf } from '../system/system-environment.ts';
-import { copyTable, MAX_ATTEMPTS, pause, RETRY_MS } from './back-up-table.ts';
+import { copyTable, pause, RETRY_MS } from './back-up-table.ts';
 import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
 import { historyOfGroup, markOfTables } from './take-mark.ts';
@@ -54,8 +53,8 @@ interface NodeInThread {
  * that was acknowledged before this call. `file` is complete or unchanged afterwards.
  *
  * Rejects with BackupFileError if the file cannot be written, with InvalidOptionsError if data would be left
- * out, with NotLeaderError if another host does not list its groups, and with the errors of `read`. See
- * docs/library/backup.md.
+ * out, with NotLeaderError if another host does not list its groups, with TableDroppedError if a table is
+ * dropped meanwhile, and with the errors of `read`. See docs/library/backup.md.
  */
 export async function backUp(
   source: RaftHost | Pick<RaftNode, 'reconfigure'>,
@@ -77,17 +76,6 @@ export async function backUp(
 
 /** Like `backUp`, but passes the bytes of the file to `sink`. */
 export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await writeAll(source, sink, options);
-    } catch (cause) {
-      // Leaving the table out would lose rows that were moved elsewhere before the drop. So begin again.
-      if (!(cause instanceof TableDroppedError) || attempt === MAX_ATTEMPTS) throw cause;
-    }
-  }
-}
-
-async function writeAll(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
   const { signal, onProgress, allowMissing } = options;
   const createdMs = environmentOf(source).clock.unixMs();
   const { groups, tables, missing, directory } =
@@ -117,6 +105,8 @@ async function writeAll(source: RaftNode | RaftHost, sink: BackupSink, options: 
     const history = await historyOfGroup(source, node);
     await copyGroup(group, await node.captureState(signal), history, writer);
   }
+  // A drop fails the backup. Without the table, it would lack rows that have been moved elsewhere. If it
+  // began again, it could fall between the drop and a `restoreTable`, and replace the file that this needs.
   for (const { name, access } of tables) {
     beginItem(labelOf({ name }));
     await writer.beginItem(headerOf(name, access.record()));

@@ -1,6 +1,6 @@
 /** Backups of hosts, the recovery from a survivor, and new clusters from both. */
 
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect, openTable as openRemoteTable } from '../../../runtime/entry-points/client.ts';
@@ -27,8 +27,8 @@ const tableOf = (host: RaftHost, name: keyof typeof TABLES) =>
   whenPossible(() => openTable(host, name, { splitBy: TABLES[name] }));
 const tokenOf = (host: RaftHost) => whenPossible(() => host.locks.request('invoice', ({ token }) => token));
 
-async function filledHosts(others = ['h2', 'h3']) {
-  const cluster = await LibraryCluster.prepare('h1', ...others);
+async function filledHosts() {
+  const cluster = await LibraryCluster.prepare('h1', 'h2', 'h3');
   const hosts = await cluster.hosts();
   for (const name of ['orders', 'carts'] as const) {
     const [table] = await Promise.all(hosts.map((host) => tableOf(host, name)));
@@ -131,36 +131,22 @@ it('one table can be restored from the backup of the cluster, which a node refus
   await expect((await LibraryCluster.restored(file, 'n1')).node('n1')).rejects.toThrow('Use openHost');
 });
 
-it.each([
-  ['before its turn', 'carts', 'orders', ['carts', undefined]],
-  ['while it is copied', 'orders', 'carts', [undefined, 'orders']],
-] as const)('a backup has a row that has left a table which is dropped %s', async (_, from, to, rows) => {
-  const [file, { hosts }] = [newFile(), await filledHosts([])];
-  const [host] = hosts;
-  let item = '';
-  let dropping: Promise<unknown> | undefined;
-  const moveAndDrop = async () => {
-    const [source, target] = [await tableOf(host, from), await tableOf(host, to)];
-    await target.set('ann', await source.get('ann'));
-    await openMap(host, 'settings').set('colour', 'red');
-    await dropTable(host, from);
+it('a backup fails if a table is dropped meanwhile, and keeps the previous file', async () => {
+  const [file, host] = [newFile(), await (await LibraryCluster.prepare('h1')).host('h1')];
+  await (await tableOf(host, 'orders')).set('ann', 1);
+  await backUp(host, file);
+  const previous = readFileSync(file);
+  const dropAndWrite = async (sink: BackupSink, bytes: Uint8Array, offset: number) => {
+    if (offset === 0) await dropTable(host, 'orders');
+    await sink(bytes, offset);
   };
-  const fill = (sink: BackupSink) =>
-    streamBackup(
-      host,
-      async (bytes, offset) => {
-        await sink(bytes, offset);
-        if (item === 'the table "orders"') dropping ??= moveAndDrop();
-        await dropping;
-      },
-      { onProgress: (progress) => ({ item } = progress) },
-    );
 
-  const { items } = await saveBackup(environmentOf(host), file, fill);
+  const backup = saveBackup(environmentOf(host), file, (sink) =>
+    streamBackup(host, (bytes, offset) => dropAndWrite(sink, bytes, offset), {}),
+  );
 
-  expect(items).toHaveLength(2);
-  const [restored] = await (await LibraryCluster.restored(file, 'x')).hosts();
-  expect(await dataOf(restored)).toEqual([...rows, 'red', 7]);
+  await expect(backup).rejects.toMatchObject({ name: 'TableDroppedError' });
+  expect(readFileSync(file)).toEqual(previous);
 });
 
 it('a group on other hosts is not left out silently, and their backups can be combined', async () => {

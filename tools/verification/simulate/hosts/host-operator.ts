@@ -27,6 +27,8 @@ export class Operator {
   readonly #recovery: Recovery;
   readonly #client: ClientProgram;
   readonly #random: SeededRandom;
+  /** When the latest drop of a table has ended; infinite while one is in progress. */
+  #dropEndTick = Number.NEGATIVE_INFINITY;
   /** Each earlier value of `copies`, and when the call that replaced it has succeeded. */
   readonly #formerCopies: { readonly copies: number; endTick: number }[] = [];
 
@@ -47,6 +49,10 @@ export class Operator {
       await this.#take(step);
     }
     this.step = null;
+  }
+
+  hasDroppedSince(tick: number): boolean {
+    return this.#dropEndTick >= tick;
   }
 
   /** The numbers of replicas that the clients' table may have had since `tick`. */
@@ -173,7 +179,7 @@ export class Operator {
       // The drop may find this split in any of its steps.
       table.split('key').catch(() => undefined);
     });
-    await this.#repeat('drop a table', ({ host }) => dropTable(host, SCRATCH));
+    await this.#drop('drop a table');
     await this.#repeat('create it again', async (program) => {
       if ((await (await open(program)).get('key')) !== undefined)
         world.fail('drop', program.id, 'A new table has a row of the dropped one.');
@@ -185,7 +191,13 @@ export class Operator {
       if (typeof outcome !== 'string' && outcome.result === undefined)
         world.fail('drop', program.id, 'A write to a dropped table succeeds.');
     }
-    await this.#repeat('drop it again', ({ host }) => dropTable(host, SCRATCH));
+    await this.#drop('drop it again');
+  }
+
+  async #drop(description: string): Promise<void> {
+    this.#dropEndTick = Number.POSITIVE_INFINITY;
+    await this.#repeat(description, ({ host }) => dropTable(host, SCRATCH));
+    this.#dropEndTick = this.#dependencies.world.timeline.tick;
   }
 
   /** Makes the call on one host after another, until it succeeds. */

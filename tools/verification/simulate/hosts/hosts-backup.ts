@@ -76,14 +76,21 @@ export class HostsBackup {
 
   #backUp(program: HostProgram): Promise<unknown> {
     this.#scanRestored ??= this.#clients?.beginBackup();
-    const beganTick = program.world.timeline.tick;
-    return program.call('back up', async () => {
+    const [operator, beganTick] = [this.#operator, program.world.timeline.tick];
+    const excuses = {
+      // A getter, because the operator may drop a table after the backup has begun.
+      get TableDroppedError() {
+        return operator.hasDroppedSince(beganTick);
+      },
+    };
+    const backUp = async () => {
       await program.sharedNode();
       if (this.check.backup !== null) return;
       this.#firstTick = Math.min(this.#firstTick, beganTick);
       await this.check.backUp(program.member);
       this.#checkCopies(program);
-    });
+    };
+    return program.call('back up', backUp, { excuses });
   }
 
   /** The new cluster is judged by the headers, so they must have what the operator has configured. */

@@ -2,11 +2,10 @@
 
 import { mkdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { defined } from '../../runtime/base/assert.ts';
 import { onDisk, openSession, SessionMachine, type StateMachine } from '../../runtime/entry-points/node.ts';
 import { openNode, trafficWithPeer } from '../../runtime/node/open/open-node.ts';
 import { serve, workerOptions } from '../verification/torture/worker-side.ts';
-import { importSqliteExample, type Sql } from './sqlite-example.ts';
+import { importSqliteExample } from './sqlite-example.ts';
 import type { MemberOptions } from './with-servers.ts';
 
 export interface OnDiskMemberOptions extends MemberOptions {
@@ -33,13 +32,10 @@ const POLL_MS = 50;
 const { example, isBaseline, ...options } = workerOptions<OnDiskMemberOptions>();
 const { sqliteMachine, encode, decode } = await importSqliteExample(example);
 
-/** The machine's connection, for the baseline. */
-let connection: Sql | undefined;
 const machine = sqliteMachine({
   schema: 'CREATE TABLE items (id INTEGER PRIMARY KEY, body TEXT NOT NULL) STRICT',
   commands: {
     put(sql, firstId: number | null, ...bodies: string[]) {
-      connection = sql;
       for (const [at, body] of bodies.entries())
         sql('REPLACE INTO items VALUES (?, ?)', firstId === null ? null : firstId + at, body);
     },
@@ -49,13 +45,28 @@ const machine = sqliteMachine({
   },
 });
 
+/** The next connection that runs a statement. The machine keeps its own to itself, and refuses a COMMIT. */
+function nextConnection(): Promise<{ exec(text: string): void }> {
+  const { prototype } = Object(process.getBuiltinModule('node:sqlite')).DatabaseSync;
+  const { exec } = prototype;
+  return new Promise((resolve) => {
+    prototype.exec = function (text: string) {
+      prototype.exec = exec;
+      resolve(this);
+      this.exec(text);
+    };
+  });
+}
+
 /** The same database with the cheapest snapshots: it never syncs, and the node reads its file in place. */
 async function baseline(): Promise<StateMachine> {
   const directory = `${options.dataDir}-database`;
   mkdirSync(directory);
+  const connection = nextConnection();
   await machine.open(directory);
+  const db = await connection;
   const snapshot = () => {
-    for (const text of ['COMMIT', 'PRAGMA wal_checkpoint(TRUNCATE)', 'BEGIN']) defined(connection)(text);
+    db.exec('COMMIT; PRAGMA wal_checkpoint(TRUNCATE); BEGIN');
     const buffer = new Uint8Array(CHUNK_BYTES);
     const size = machine.size();
     let offset = 0;

@@ -155,6 +155,29 @@ it.each(['COMMIT', ' end transaction'])('%s is refused, or a start would repeat 
   expect(() => sqliteMachine({ ...first, schema: `${first.schema}; COMMIT` })).toThrow('Only a save');
 });
 
+it('a command cannot write after its ROLLBACK', async () => {
+  const undo = (sql: Sql) => [sql('ROLLBACK'), sql('DELETE FROM accounts')];
+  const commands = { ...first.commands, undo };
+  const { machine, directory, apply, query } = await open(undefined, [{ ...first, commands }]);
+  apply('openAccount', 'Ann', 1);
+  await machine.save(1);
+
+  expect(() => apply('undo')).toThrow('has ended');
+
+  await machine.close();
+  await machine.open(directory);
+  expect(query()).toEqual([{ name: 'Ann' }]);
+});
+
+it('a start refuses a file that a command has committed', async () => {
+  const { machine, directory, apply } = await savedWith('Ann');
+  apply('openAccount', 'Bob', 1);
+  expect(() => apply('run', '-- done\nCOMMIT')).toThrow('has ended');
+  await machine.close();
+
+  await expect(open(directory)).rejects.toThrow('no save id');
+});
+
 it('a query cannot write', async () => {
   const { query } = await savedWith('Ann');
 

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { HostedNode } from '../../../../runtime/node/thread/main-node.ts';
 import type { Leadership } from '../../../../runtime/raft/leadership/job-run.ts';
 import type { WhileLeadingOptions } from '../../../../runtime/raft/leadership/leader-jobs.ts';
-import { eventually } from '../../../product/server/eventually.ts';
+import { eventually, whenAvailable } from '../../../product/server/eventually.ts';
 import { proposeText, ThreadNodes } from './thread-nodes.ts';
 
 const servers = ['n1', 'n2', 'n3'];
@@ -140,7 +140,8 @@ describe('a job', () => {
   it('has lost its leadership before the next one starts (thesis §3.10)', async () => {
     const run = await begin();
 
-    await nodeOf(run).transferLeadership(null);
+    // The job starts without waiting for the followers, so the target may not have caught up yet.
+    await whenAvailable(() => nodeOf(run).transferLeadership(null), /^TransferRefusedError/);
     const isHeld = run.isHeld();
     const next = await nextRun(run);
 

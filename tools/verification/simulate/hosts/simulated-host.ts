@@ -148,7 +148,10 @@ export class SimulatedHost extends SimulatedMachine {
 
   override crash(): void {
     const { program } = this;
-    if (program !== null) for (const name of [this.id, ...program.openNodes.keys()]) this.#opened.add(name);
+    if (program !== null) this.#opened.add(this.id);
+    // A group that is still starting may not have its files yet.
+    for (const [name, node] of program?.openNodes ?? [])
+      if (node.isRunning || node.isStopped) this.#opened.add(name);
     this.#dependencies.world.injected.add(this.id, this.hasPower ? 'crash' : 'powerLoss');
     super.crash();
     this.program = null;

@@ -47,7 +47,8 @@ export class DeployClients {
     const isLeader = node.status().leaderId === node.id;
     this.#programs.mayChange ||= this.#workload.presentHosts.every(({ program }) => {
       const other = program?.openNodes.get(SHARED_GROUP);
-      return other?.isRunning && !other.status().replaysCommands;
+      // A member that is catching up does not know yet which calls it will get.
+      return other?.isReady() && !other.status().replaysCommands;
     });
     if (!healed && isLeader && random.chance(0.4)) this.#operate(program, node, random);
     if (random.chance(0.1)) {

@@ -29,6 +29,12 @@ it.each([
     'deposed',
     /lost its leader/,
   ],
+  [
+    '--tables --seed 20008',
+    'a founder is removed before it has an entry, and its next start is reported as another history',
+    'problem',
+    /are not of one cluster/,
+  ],
 ])('npm run simulate -- --runs 1 %s still fails: %s', async (flags, _cause, id, seen) => {
   const { failure } = await runFlags(flags);
 

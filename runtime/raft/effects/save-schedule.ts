@@ -25,14 +25,14 @@ const DUE_SHARE = 1 / 8;
 const BYTES_PER_MS = 64 * 1024;
 /** A reader that delays a command for this long loses its files, well before requests time out. */
 const MAX_DELAY_MS = 2000;
-/** So do readers that stand still for this long while a backup waits, because no command may come. */
-const MAX_STANDSTILL_MS = 20_000;
+/** So do readers that make no progress for this long while a backup waits, because no command may come. */
+const MAX_STALL_MS = 20_000;
 const RETRY_MS = 1000;
 const POLL_MS = 20;
 const CHUNK_BYTES = 256 * 1024;
 
 const OUTRUN_ADVICE = 'If this recurs, write less meanwhile, or raise maxUnsavedBytes of onDisk().';
-const STANDSTILL_ADVICE = 'It stood still while a backup waited. Check the disk that it writes to.';
+const STALL_ADVICE = 'It made no progress while a backup waited. Check the disk that it writes to.';
 
 /** It waits for a snapshot that covers `index`, and then reads that. */
 interface Backup {
@@ -83,7 +83,7 @@ export class SaveSchedule {
     if (!isDue || !snapshotIsPossible(server) || settings.clock.nowMs() < this.#retryAtMs) return;
     if (this.#hasReaders()) {
       if (this.#delayMs() >= MAX_DELAY_MS) this.#dropReaders(OUTRUN_ADVICE);
-      else if (this.#standstillMs() >= MAX_STANDSTILL_MS) this.#dropReaders(STANDSTILL_ADVICE);
+      else if (this.#stallMs() >= MAX_STALL_MS) this.#dropReaders(STALL_ADVICE);
       else return;
     }
     this.#retryAtMs = settings.clock.nowMs() + RETRY_MS;
@@ -176,7 +176,7 @@ export class SaveSchedule {
   }
 
   /** For how long the oldest waiting backup has seen no reader advance. */
-  #standstillMs(): number {
+  #stallMs(): number {
     const backup = [...this.#backups].find((each) => !this.#isCovered(each));
     if (backup === undefined) return 0;
     const nowMs = this.#dependencies.settings.clock.nowMs();

@@ -154,10 +154,10 @@ it('a backup does not wait for ever for a follower whose disk hangs in a transfe
   await pass(30_000);
 
   expect(hasBegun).toBe(true);
-  expect(problems).toEqual([expect.stringMatching(/^The transfer.*stood still/)]);
+  expect(problems).toEqual([expect.stringMatching(/^The transfer.*no progress/)]);
 });
 
-it('a backup waits for a slow one, but not for one that stands still', async () => {
+it('a backup waits for a slow one, but not for one that has stalled', async () => {
   const { n1, pass, finish, add } = await cluster();
   const { source } = await finish(n1.node.captureState());
   await add(1);

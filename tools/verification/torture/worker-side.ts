@@ -31,12 +31,13 @@ export const fail = (reason: string): void => report<WorkerMessage>({ kind: 'fai
  */
 export function serve(
   calls: Readonly<Record<string, (...given: never[]) => unknown>>,
-  outcomeOf?: (cause: unknown) => Outcome<never>,
+  outcomeOf?: (cause: unknown, call: string) => Outcome<never>,
 ): void {
   process.on('message', async ({ id, name, given }: Request) => {
     const execute = async () => ({ kind: 'ok', answer: await calls[name]?.(...given) }) as const;
-    if (name in calls)
-      report<WorkerMessage>({ kind: 'response', id, outcome: await execute().catch(outcomeOf) });
+    if (!(name in calls)) return;
+    const outcome = await execute().catch(outcomeOf && ((cause) => outcomeOf(cause, name)));
+    report<WorkerMessage>({ kind: 'response', id, outcome });
   });
   report<WorkerMessage>({ kind: 'serving' });
 }

@@ -5,7 +5,8 @@
 
 import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Leadership, RaftError } from '../../../../runtime/entry-points/raftchart.ts';
+import { type Leadership, LockLostError } from '../../../../runtime/entry-points/raftchart.ts';
+import { isTransient } from '../../../../runtime/member/named-job.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { report, serve, workerOptions } from '../worker-side.ts';
 import { type Holding, TICK_MS, type WorkerOptions, type WorkerReport } from './job-messages.ts';
@@ -62,13 +63,13 @@ const LOCK_TTL_MS = 1200;
 
 const node = await openNode({ id, dataDir, peers, clusterToken: 'leader jobs' });
 
-/** Requests the lock again whenever it is lost or the request fails. */
+/** Requests the lock again whenever it is lost, or an outage fails the request. */
 async function workWithLock(): Promise<never> {
   for (;;) {
     try {
       await node.locks.request('job', { ttlMs: LOCK_TTL_MS }, work('lock'));
     } catch (error) {
-      if (!(error instanceof RaftError)) throw error;
+      if (!(error instanceof LockLostError || isTransient(error))) throw error;
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import type { RaftError } from '../../../../runtime/base/errors.ts';
 import { HostTables } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
 import type { Change, KeyRange, Outcome } from '../../workload/store.ts';
@@ -44,6 +45,26 @@ const EXPECTED_PROBLEMS = [
   'slowStateMachine',
   'slowDisk',
 ];
+/** The same faults, or the close of this host, can fail any call. By name, because a release has other classes. */
+const OUTAGE_ERRORS = [
+  'NoLeaderError',
+  'NodeStoppedError',
+  'OutcomeUnknownError',
+  'QueueFullError',
+  'RequestTimeoutError',
+];
+/** The test chooses keys and hosts without knowing whether earlier calls have taken effect. */
+const MIGRATION_ERRORS = ['InvalidOptionsError', 'MigrationCancelledError'];
+const HOST_CHANGE_ERRORS = ['InvalidOptionsError', 'HostChangeRefusedError'];
+/** The errors that the manual allows only for some calls. */
+const ERRORS_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
+  split: MIGRATION_ERRORS,
+  merge: MIGRATION_ERRORS,
+  move: MIGRATION_ERRORS,
+  retire: HOST_CHANGE_ERRORS,
+  remove: HOST_CHANGE_ERRORS,
+  lock: ['LockLostError'],
+};
 
 process.on('uncaughtException', (error) => fail(`${error.stack}`));
 
@@ -62,13 +83,16 @@ const host = await raftchart.openHost({
   },
 });
 
+const isAmong = (cause: unknown, names: readonly string[]): cause is RaftError =>
+  cause instanceof raftchart.RaftError && names.includes(cause.name);
+
 /** The cluster may have no quorum yet. */
 async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
   for (; ; await pause(RETRY_MS)) {
     try {
       return await call();
     } catch (cause) {
-      if (!(cause instanceof raftchart.RaftError)) throw cause;
+      if (!isAmong(cause, OUTAGE_ERRORS)) throw cause;
     }
   }
 }
@@ -136,9 +160,9 @@ const calls = {
 };
 export type TableCalls = typeof calls;
 
-/** Any error other than a RaftError is a bug. */
-function outcomeOf(cause: unknown): Outcome<never> {
-  if (!(cause instanceof raftchart.RaftError)) throw cause;
+/** An error that no fault explains ends the run. */
+function outcomeOf(cause: unknown, call: string): Outcome<never> {
+  if (!isAmong(cause, [...OUTAGE_ERRORS, ...(ERRORS_OF_CALLS[call] ?? [])])) throw cause;
   const isRefused = cause.outcome === 'refused' || cause instanceof raftchart.InvalidOptionsError;
   return { kind: isRefused ? 'refused' : 'unknown', reason: `${cause}` };
 }

@@ -1,6 +1,6 @@
 /** A machine that runs a node with a state machine on disk, and restarts it after each crash. */
 
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { defined } from '../../../../runtime/base/assert.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
@@ -44,11 +44,15 @@ export class DiskServer extends SimulatedMachine {
     this.isWanted = true;
     if (this.life?.isAlive) return;
     const process = { id: this.id, world: this.#world, environment: this.boot(), life: defined(this.life) };
+    // The file is missing at a first start, and after a power failure or a failed save.
+    const rewritesLog = !this.drive.names.has(join(DATA_DIRECTORY, 'synced'));
     const exit = (cause: unknown) => {
       if (!process.life.isAlive) return;
       const text = `${cause} ${Object(cause).cause ?? ''}`;
-      if (!(this.drive.thrownAtTick.has('ENOSPC') && text.includes('ENOSPC')))
-        this.#world.fail('stopped', this.id, text);
+      const lacksSpace = this.drive.thrownAtTick.has('ENOSPC') && text.includes('ENOSPC');
+      // The log of a running node must wait for space instead.
+      const mayNeedIt = text.includes('state machine') || (rewritesLog && this.program === null);
+      if (!(lacksSpace && mayNeedIt)) this.#world.fail('stopped', this.id, text);
       this.crash();
     };
     this.#open(process, exit).then((node) => {

@@ -104,6 +104,10 @@ describe('the attempts of a step', () => {
     [['state.votesGranted={n2, n1}', 'state.configuration.voters=[n1, n2, n3]'], '', '', 'n1, n2: 2 of 3'],
     [['event.uptimeMs=21952.392', 'state.leaseWish=no'], '', 'uptime 22 s', 'not been asked for a lease'],
     [['event.index=3', 'event.term=2', 'state.durableIndex=1'], '', 'index 3; term 2', 'durable index 1'],
+    [['state.followers.has(n3)=false'], '', '', 'no follower n3'],
+    [['state.refusals.has(n3)=false'], '', '', 'no n3 in refusals'],
+    [['state.refusals.get(n2)=3'], '', '', 'refusals of n2 3'],
+    [['state.lostTerms=3'], '', '', 'lost terms 3'],
   ])('name a value only if the guard does not: %j', (reads, guard, event, server) => {
     const values = reads.map((read) => {
       const [path = '', value = ''] = read.split('=');

@@ -122,7 +122,7 @@ const cut = (text: string) =>
   text.length <= MAX_CHARACTERS ? text : `${text.slice(0, MAX_CHARACTERS - 1)}…`;
 
 function namesText(names: readonly unknown[]): string {
-  return names.length > MAX_NAMES ? `${names.length} of them` : `{${names.map(String).join(', ')}}`;
+  return names.length > MAX_NAMES ? `${names.length} of them` : `{${names.map(shortText).join(', ')}}`;
 }
 
 function listText(items: readonly unknown[]): string {

@@ -149,8 +149,8 @@ function valueIn({ path, value }: Read): Value | null {
   const [, index, entryField] = /\.log\[index (\d+)\]\.(\w+)$/.exec(path) ?? [];
   if (index !== undefined) return named('', entryField === 'term' ? `${index} in term ${value}` : value);
   const [, of = '', field = ''] = /\.get\((.+?)\)\.(\w+)$/.exec(path) ?? [];
-  const follower = /\.has\((.+)\)$/.exec(path)?.[1];
-  if (follower !== undefined) return named('', `${value === 'true' ? '' : 'no '}follower ${follower}`);
+  const lookup = lookupIn(path, value);
+  if (lookup !== null) return lookup;
   const [last = path, parent = ''] = path.split('.').reverse();
   const name = field === '' ? last : field;
   const items = /^(\d+) items?$/.exec(value)?.[1];
@@ -162,6 +162,17 @@ function valueIn({ path, value }: Read): Value | null {
   if (name === 'id') return null;
   if (parent === 'logStart') return named(`logStart${name === 'index' ? 'Index' : 'Term'}`, value);
   return { ...measured(name, value), of };
+}
+
+/** A read of one key of a Map. The fields of a follower are named by `valueIn`. */
+function lookupIn(path: string, value: string): Value | null {
+  const [, map = '', method, key] = /(\w+)\.(has|get)\(([^)]+)\)$/.exec(path) ?? [];
+  if (method === undefined) return null;
+  const no = value === 'true' ? '' : 'no ';
+  if (map === 'followers') return method === 'has' ? named('', `${no}follower ${key}`) : null;
+  return method === 'has'
+    ? named('', `${no}${key} in ${spacedName(map)}`)
+    : named(`${map} of ${key}`, words[value] ?? value);
 }
 
 const named = (name: string, text: string): Value => ({ name, text, of: '', isRead: true });
@@ -176,10 +187,13 @@ function itemValue(list: string, name: string, value: string): Value | null {
     : measured(name, value);
 }
 
+/** The unit is the last word of a name: 'uptimeMs', but not 'lostTerms'. */
+const UNIT = /^(max)?\w*?(Bytes|Entries|Messages|Ms|\b(?:bytes|entries|messages|ms))$/;
+
 /** 'maxInFlightBytes 1000000' becomes 'limit 1 MB'. */
 function measured(name: string, value: string): Value {
   if (name === 'leaseWish') return named('', leaseWishes[value] ?? value);
-  const [, limit = '', unit = ''] = /^(max)?\w*?(bytes|entries|messages|ms)$/i.exec(name) ?? [];
+  const [, limit = '', unit = ''] = UNIT.exec(name) ?? [];
   if (/^\d+(\.\d+)?$/.test(value) && unit !== '')
     return named(
       limit === '' ? name.slice(0, -unit.length) : 'limit',

@@ -62,7 +62,8 @@ export function compare(one: ScenarioServer, expectation: Expectation): void {
 export function revised(one: ScenarioServer, expectation: Expectation): Expectation {
   const { field, of, value } = expectation;
   const actual = actualValue(one, field, of);
-  const holds = actual === value || (field === 'role' && actual.startsWith(`${value}.`));
+  const isState = field === 'role' || field === 'progress';
+  const holds = actual === value || (isState && actual.startsWith(`${value}.`));
   return holds ? expectation : { field, of, value: actual };
 }
 

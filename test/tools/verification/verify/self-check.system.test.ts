@@ -84,21 +84,26 @@ describe('the search soon finds', () => {
   const planter = new EditPlanter();
   afterAll(() => planter.close());
 
-  it.each([
+  it.for([
     ['exercises/forget-vote', 'a server keeps its vote throughout the term'],
     ['exercises/count-every-vote', /counts only durable votes|is elected by a quorum/],
     ['exercises/read-at-commit-index', /^a read .* term/],
     ['commit-old-terms', /only of an entry of its own term/],
-  ])('the condition of the model that %s breaks, without knowing the edit', async (id, condition) => {
-    const search = await planter.plant(editOf(id));
+  ] as const)(
+    'the condition of the model that %s breaks, without knowing the edit',
+    async ([id, condition], { skip }) => {
+      const notice = editOf(id).staleNotice?.() ?? null;
+      if (notice !== null) skip(notice);
+      const search = await planter.plant(editOf(id));
 
-    const { finding } = search(
-      { seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES },
-      false,
-    );
+      const { finding } = search(
+        { seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES },
+        false,
+      );
 
-    expect(finding?.violation).toMatchObject({ id: 'model', name: expect.stringMatching(condition) });
-  });
+      expect(finding?.violation).toMatchObject({ id: 'model', name: expect.stringMatching(condition) });
+    },
+  );
 
   it('a majority that is too small only for six or more voters', async () => {
     const [from, to] = ['Math.floor(voters.length / 2)', 'Math.round(voters.length * 0.4)'];

@@ -89,6 +89,8 @@ export interface GapLine extends NamedServer {
   readonly step: number;
   readonly time: number;
   readonly state: unknown;
+  /** The keys of each Map in `state`, in their order. An object sorts the keys that are integers. */
+  readonly mapKeys?: Readonly<Record<string, readonly string[]>>;
   readonly timers: readonly string[];
   /** The gap did not change the log up to this index. LogLines follow with the later entries. */
   readonly keptTo: number;

@@ -14,7 +14,7 @@ import { jsonLine } from '../../base/visible-text.ts';
 import { generatedCore, type ServerCore } from '../server-core.ts';
 import { EffectRecorder } from './effect-recorder.ts';
 import * as lines from './trace-lines.ts';
-import { changesBetween, stateOf, type TraceView, viewOf } from './trace-view.ts';
+import { changesBetween, mapKeysOf, stateOf, type TraceView, viewOf } from './trace-view.ts';
 import { type OwnLog, StepSerializer, type ToBase64, type TracedEffect } from './traced-values.ts';
 
 export interface TracingOptions {
@@ -230,6 +230,7 @@ export class TracingCore implements ServerCore {
       step: this.steps,
       time: nowMs(),
       state: stateOf(server, base64),
+      mapKeys: mapKeysOf(server),
       timers: [...this.timers].map(String),
       keptTo,
       lastLogIndex: lastIndexOf(server),

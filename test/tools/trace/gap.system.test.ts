@@ -123,6 +123,24 @@ describe('a gap', () => {
     expect(stateAfterGap(life, decoded, [])).toMatchObject({ answeredQueries: 3 });
   });
 
+  it('keeps the order of followers whose ids are numbers', async () => {
+    const traced = new TracedCluster();
+    const trace = traced.trace('n1');
+    for (const id of traced.traces.keys()) await traced.start(id);
+    await traced.cluster.elect('n1');
+    for (const isFull of [true, false, false]) {
+      trace.isFull = isFull;
+      await traced.propose('n1', 'a');
+    }
+    await traced.cluster.stop();
+    const renamed = trace.lines.map((line) => line.replaceAll(/\bn2\b/g, '9').replaceAll(/\bn3\b/g, '8'));
+
+    const verdict = verdictOn(renamed);
+
+    expect(gapsOf(renamed)).toMatchObject([{ mapKeys: { followers: ['9', '8'] } }]);
+    expect(verdict.text).toBe('');
+  });
+
   it('that lacks a field of this spec is malformed, and accuses no server', async () => {
     const { lines } = await traceWithGap();
     const position = lines.findIndex((line) => line.startsWith('{"kind":"gap"'));

@@ -49,7 +49,7 @@ export const tracedState = recordOf(
     role: z.string().min(1),
     logStart: stateField('logStart'),
     configuration: stateField('configuration'),
-    configurations: stateField('configurations'),
+    configurations: schemaOf(stateFields.configurations, { isOfAnySpec: true }),
   },
   tracedNames,
 ) as z.ZodType as z.ZodType<TracedState>;

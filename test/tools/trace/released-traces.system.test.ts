@@ -30,7 +30,9 @@ it.each(['81d82b8-n3', '22528746-n3', '8f76b3c7-n1'])(
     const text = readFileSync(new URL(`released/${release}.ndjson`, import.meta.url), 'utf8').trim();
     const changed = text.replace('"readRound":0', '"readRound":7');
 
-    expect(verdictOn(text.split('\n')).text).toMatch(/^$|^the chart .*\(cannot be judged\)$/s);
+    expect(verdictOn(text.split('\n')).text).toMatch(
+      /^$|^(the chart|another release) .*\(cannot be judged\)$/s,
+    );
     expect(verdictOn(changed.split('\n')).text).toMatch(/takes another step.*\(cannot be judged\)$/s);
   },
 );

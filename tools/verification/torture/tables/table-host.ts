@@ -45,7 +45,7 @@ const EXPECTED_PROBLEMS = [
   'slowStateMachine',
   'slowDisk',
 ];
-/** The same faults, or the close of this host, can fail any call. By name, because a release has other classes. */
+/** The same faults, or a close, can fail any call. These are names, because a release has other classes. */
 const OUTAGE_ERRORS = [
   'NoLeaderError',
   'NodeStoppedError',

@@ -256,8 +256,10 @@ function drawHosts(random: SeededRandom, theme: Theme, limits: PlanLimits) {
   const founders = limits.servers ?? random.between(3, 5);
   const life: LifePlan = theme === 'replacements' && usesTable ? drawLife(random) : { founders, steps };
   const table = usesTable ? drawTable(random.fork('table'), limits) : null;
-  const smaller = theme === 'small quota' ? { valueBytes: 10 } : {};
-  return { release, life, deploys: null, table: table && { ...table, ...smaller } };
+  if (table === null || theme !== 'small quota') return { release, life, deploys: null, table };
+  // With more rows, the live data would exceed 90 % of the quota, which the final status rightly reports.
+  const smaller = { ...table, valueBytes: 10, width: Math.min(table.width, 60) };
+  return { release, life, deploys: null, table: smaller };
 }
 
 function drawTypedCluster(random: SeededRandom, theme: Theme, limits: PlanLimits) {

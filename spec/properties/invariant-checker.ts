@@ -104,6 +104,8 @@ export class InvariantChecker implements ClusterHistory {
     const previous = this.#previousViewOf(step.server);
     if (changed & aspect.sentMessages) this.#recordVotes(step);
     for (const entry of step.applied) this.applied[entry.index - 1] ??= entry;
+    // Sessions are unique only within a term.
+    if (!isLeader(previous) && previous.sessions.size > 0) previous.sessions.clear();
     if (changed & aspect.leaderState) recordProgress(own, previous);
     if ((changed & PREVIOUS_VIEW_ASPECTS) === 0) return;
     if (own.running) {

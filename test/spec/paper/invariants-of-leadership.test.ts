@@ -81,6 +81,19 @@ describe('a leader', () => {
     expect(cluster.plant('n1', { match: { n2: 2 } }).violated('n1')).toBeNull();
   });
 
+  test('I28 does not compare with a session of an earlier term (§5.3)', () => {
+    const log = entriesOf([1, 1]);
+    const cluster = new PlantedCluster({ n1: { ...leading, log, match: { n2: 2 } }, n2: { term: 1, log } });
+    expect(
+      cluster.plant('n1', { role: 'follower.silent', term: 2, leaderId: null, match: {} }).look('n1'),
+    ).toBeNull();
+    expect(cluster.plant('n1', { ...leading, term: 3, log: entriesOf([1, 1, 3]) }).look('n1')).toBeNull();
+
+    cluster.plant('n1', { match: { n2: 0 } });
+
+    expect(cluster.look('n1')).toBeNull();
+  });
+
   test(
     'I29 finds a leader that is replaced although its vote is needed (§5.2, thesis §6.4.1)',
     safety,

@@ -130,8 +130,10 @@ export class TableClients {
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
     const { life, joinTick } = program.world.plan;
     // A move may name a host that has not joined yet, or is leaving.
-    const mayLackHost = kind === 'move' && (life !== null || joinTick !== null);
-    const excuses = { MigrationCancelledError: true, InvalidOptionsError: mayLackHost };
+    const mayLackHost = life !== null || joinTick !== null;
+    // An outage of most of its hosts refuses it too.
+    const refusal = kind === 'move' && (mayLackHost || /it would have no quorum there/);
+    const excuses = { MigrationCancelledError: true, InvalidOptionsError: refusal };
     if (kind !== 'move') return program.call(`${kind} ${key}`, () => table[kind](key), { excuses });
     // The abort may come in any step of the migration, or after its end.
     const aborter = new AbortController();

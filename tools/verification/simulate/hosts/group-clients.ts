@@ -80,12 +80,19 @@ export class GroupClients {
     const { world } = this.#workload;
     const map = openMap(node, 'order');
     const writeTwice = async (key: string) => {
-      const first = program.call('set', () => map.set(key, 'running'));
+      // A process that stands still may make the two calls in the opposite order.
+      let last: string | undefined;
+      const set = (value: string) =>
+        program.call('set', () => {
+          last = value;
+          return map.set(key, value);
+        });
+      const first = set('running');
       await program.sleep(ORDER_TICKS);
-      const outcomes = await Promise.all([first, program.call('set', () => map.set(key, 'done'))]);
+      const outcomes = await Promise.all([first, set('done')]);
       if (outcomes.some((outcome) => typeof outcome === 'string')) return;
       const read = await program.call('get', () => map.get(key));
-      if (typeof read !== 'string' && read.result !== 'done')
+      if (typeof read !== 'string' && read.result !== last)
         world.fail('order', program.id, `${name}: the key ${key} has kept the older of two values.`);
     };
     for (const { program: other } of world.healed ? [] : this.#workload.presentHosts)

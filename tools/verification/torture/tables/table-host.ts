@@ -58,6 +58,8 @@ const MIGRATION_ERRORS = ['InvalidOptionsError', 'MigrationCancelledError'];
 const HOST_CHANGE_ERRORS = ['InvalidOptionsError', 'HostChangeRefusedError'];
 /** The errors that the manual allows only for some calls. */
 const ERRORS_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
+  // The clients exceed each limit on purpose, and change keys together that a split may separate.
+  change: ['DifferentPartsError', 'InvalidOptionsError', 'RequestTooLargeError'],
   split: MIGRATION_ERRORS,
   merge: MIGRATION_ERRORS,
   move: MIGRATION_ERRORS,

@@ -78,6 +78,7 @@ export class HostsBackup {
     this.#scanRestored ??= this.#clients?.beginBackup();
     const [operator, beganTick] = [this.#operator, program.world.timeline.tick];
     const excuses = {
+      NotLeaderError: /has not listed its groups/,
       // A getter, because the operator may drop a table after the backup has begun.
       get TableDroppedError() {
         return operator.hasDroppedSince(beganTick);

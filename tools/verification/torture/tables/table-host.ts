@@ -65,6 +65,8 @@ const ERRORS_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
   move: MIGRATION_ERRORS,
   retire: HOST_CHANGE_ERRORS,
   remove: HOST_CHANGE_ERRORS,
+  // Another host may fail before it has listed its groups.
+  backUpAll: ['NotLeaderError'],
   lock: ['LockLostError'],
 };
 

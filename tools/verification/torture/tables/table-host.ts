@@ -90,13 +90,14 @@ const host = await raftchart.openHost({
 const isAmong = (cause: unknown, names: readonly string[]): cause is RaftError =>
   cause instanceof raftchart.RaftError && names.includes(cause.name);
 
-/** The cluster may have no quorum yet. */
+/** The cluster may have no quorum yet, or another host may still be restoring the table. */
 async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
   for (; ; await pause(RETRY_MS)) {
     try {
       return await call();
     } catch (cause) {
-      if (!isAmong(cause, OUTAGE_ERRORS)) throw cause;
+      const isRestoring = restoresFrom !== undefined && `${cause}`.includes('it is being restored');
+      if (!(isRestoring || isAmong(cause, OUTAGE_ERRORS))) throw cause;
     }
   }
 }

@@ -80,7 +80,7 @@ export class GroupClients {
     const { world } = this.#workload;
     const map = openMap(node, 'order');
     const writeTwice = async (key: string) => {
-      // A process that stands still may make the two calls in the opposite order.
+      // `call` defers its work, so both calls can begin in one tick, in the opposite order.
       let last: string | undefined;
       const set = (value: string) =>
         program.call('set', () => {

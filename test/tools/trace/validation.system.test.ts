@@ -1,7 +1,7 @@
 /** Traces of real servers match the chart, and injected errors are reported at their line. */
 
 import { beforeAll, describe, expect, it } from 'vitest';
-import { bootServerState, type NodeId, type Term } from '../../../generated/vocabulary.ts';
+import { bootServerState, type LogIndex, type NodeId, type Term } from '../../../generated/vocabulary.ts';
 import { generatedCore } from '../../../runtime/raft/server-core.ts';
 import { tracedNames, viewOf } from '../../../runtime/raft/trace/trace-view.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
@@ -16,6 +16,27 @@ import {
   withoutStep,
 } from './planted-steps.ts';
 import { recordedLife, recordedWholeLife, TracedCluster, verdictOn } from './traced-cluster.ts';
+
+function stateWithEveryFeature() {
+  const id = 'n1' as NodeId;
+  const configuration = simpleConfiguration([id]);
+  return bootServerState({
+    id,
+    configuration,
+    batchLimits: { maxBatchBytes: 1, maxBatchEntries: 1 },
+    flowLimits: { maxInFlightMessages: 1, maxInFlightBytes: 1, maxUncommittedBytes: 1 },
+    compactionLimits: { maxEntries: 1, maxBytes: 1, keptEntries: 1, pieceBytes: 1 },
+    priorities: [{ id, priority: 1 }],
+    leaseLimits: { minimumElectionTimeoutMs: 1, clockDrift: 0 },
+    currentTerm: 1 as Term,
+    votedFor: null,
+    snapshot: { lastIncludedIndex: 1 as LogIndex, lastIncludedTerm: 1 as Term, configuration, bytes: 1 },
+    log: [],
+  });
+}
+
+const objectsIn = (value: unknown): object[] =>
+  typeof value === 'object' && value !== null ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
 
 let recorded: TracedCluster;
 const linesOf = (id: string) => recorded.trace(id).lines;
@@ -65,21 +86,7 @@ describe('a trace', () => {
   });
 
   it('shows every field of the state', () => {
-    const id = 'n1' as NodeId;
-    const image = {
-      id,
-      configuration: simpleConfiguration([id]),
-      batchLimits: { maxBatchBytes: 1, maxBatchEntries: 1 },
-      flowLimits: { maxInFlightMessages: 1, maxInFlightBytes: 1, maxUncommittedBytes: 1 },
-      compactionLimits: { maxEntries: 1, maxBytes: 1, keptEntries: 1, pieceBytes: 1 },
-      priorities: [{ id, priority: 1 }],
-      leaseLimits: { minimumElectionTimeoutMs: 1, clockDrift: 0 },
-      currentTerm: 0 as Term,
-      votedFor: null,
-      snapshot: null,
-      log: [],
-    };
-    const state = bootServerState(image);
+    const state = stateWithEveryFeature();
 
     const saidBefore = /^(id|log|priorities|\w+Limits)$/;
     const names: Readonly<Record<string, string>> = tracedNames;
@@ -87,6 +94,15 @@ describe('a trace', () => {
 
     expect(own).toContain('currentTerm');
     expect(Object.keys(viewOf('follower', state, String))).toEqual(expect.arrayContaining(own));
+  });
+
+  it('shares no object with the state, so it notices a change in place', () => {
+    const state = stateWithEveryFeature();
+    const inState = new Set(objectsIn(state));
+
+    const view = viewOf('follower', state, String);
+
+    expect(objectsIn(view).filter((object) => inState.has(object))).toEqual([]);
   });
 
   it('records saved entries in full, and other effects by reference', () => {

@@ -21,9 +21,8 @@ import {
 import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
 import { invariants } from '../../../spec/properties/invariants.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
-import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { allBranches } from '../../lib/chart/all-branches.ts';
-import { checkConfiguration } from './configuration-check.ts';
+import { checkConfiguration, type LoggedConfiguration } from './configuration-check.ts';
 import { LeaseCheck, type LeasingServer } from './leader-lease-check.ts';
 import type { BasicPlan } from './plan.ts';
 import type { World } from './world.ts';
@@ -61,7 +60,7 @@ export class ClusterWatch {
   readonly #stickiness = new Stickiness();
   readonly #leaseCheck = new LeaseCheck();
   readonly #servers = new Map<NodeId, WatchedServer>();
-  readonly #configurations: PlacedConfiguration[] = [];
+  readonly #configurations: LoggedConfiguration[] = [];
   #seenCommitted = 0;
   /** The messages, applied entries and timers of each server since its last step. */
   readonly #pending = new Map<NodeId, Step>();
@@ -101,7 +100,7 @@ export class ClusterWatch {
   }
 
   /** All committed configurations, in log order. */
-  get committedConfigurations(): readonly PlacedConfiguration[] {
+  get committedConfigurations(): readonly LoggedConfiguration[] {
     const { committed } = this.#watch;
     for (; this.#seenCommitted < committed.length; this.#seenCommitted += 1) {
       const { index, configuration } = (committed[this.#seenCommitted] as CommittedEntry).entry;

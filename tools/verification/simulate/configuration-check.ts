@@ -3,10 +3,15 @@
  * none. @paper §6, §7
  */
 
-import type { LogIndex, ServerState } from '../../../generated/vocabulary.ts';
+import type { Configuration, LogIndex, ServerState } from '../../../generated/vocabulary.ts';
 import { sameMembers } from '../../../spec/properties/cluster-view.ts';
-import type { PlacedConfiguration } from '../../../spec/state.ts';
 import { formatConfiguration } from '../../trace/format-message.ts';
+
+/** A configuration and the index of its entry. Unlike a server's record, no edit of the state changes it. */
+export interface LoggedConfiguration {
+  readonly index: LogIndex;
+  readonly configuration: Configuration;
+}
 
 /**
  * Returns a description of the violation, or null. `committed` are all committed configurations, in log
@@ -14,7 +19,7 @@ import { formatConfiguration } from '../../trace/format-message.ts';
  */
 export function checkConfiguration(
   { log, logStart, configurations, configuration, snapshot }: Readonly<ServerState>,
-  committed: readonly PlacedConfiguration[],
+  committed: readonly LoggedConfiguration[],
 ): string | null {
   const last = configurations.at(-1);
   const latest = log.findLast((entry) => entry.configuration !== null);

@@ -4,15 +4,15 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import { holds, sameMembers } from '../../../spec/properties/cluster-view.ts';
 import { membersOf, simpleConfiguration } from '../../../spec/rules/membership.ts';
 import { isMajority } from '../../../spec/rules/quorum.ts';
-import type { PlacedConfiguration } from '../../../spec/state.ts';
 import type { Configuration, LogIndex } from '../../../spec/vocabulary.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
+import type { LoggedConfiguration } from './configuration-check.ts';
 import type { SimulatedServer } from './simulated-server.ts';
 
 export class Membership {
   readonly #watch: ClusterWatch;
   readonly #servers: readonly SimulatedServer[];
-  readonly #first: PlacedConfiguration;
+  readonly #first: LoggedConfiguration;
 
   constructor(watch: ClusterWatch, servers: readonly SimulatedServer[], voters: readonly NodeId[]) {
     this.#watch = watch;
@@ -21,7 +21,7 @@ export class Membership {
   }
 
   /** The latest committed configuration. */
-  get committed(): PlacedConfiguration {
+  get committed(): LoggedConfiguration {
     return this.#watch.committedConfigurations.at(-1) ?? this.#first;
   }
 
@@ -98,5 +98,5 @@ export class Membership {
   }
 }
 
-export const latestOf = ({ state }: SimulatedServer): PlacedConfiguration =>
-  state.configurations.at(-1) as PlacedConfiguration;
+export const latestOf = ({ state }: SimulatedServer): LoggedConfiguration =>
+  state.configurations.at(-1) as LoggedConfiguration;

@@ -166,13 +166,12 @@ function valueIn({ path, value }: Read): Value | null {
 
 /** A read of one key of a Map. The fields of a follower are named by `valueIn`. */
 function lookupIn(path: string, value: string): Value | null {
-  const [, map = '', method, key] = /(\w+)\.(has|get)\(([^)]+)\)$/.exec(path) ?? [];
+  const [, map = '', method, key = ''] = /(\w+)\.(has|get)\(([^)]+)\)$/.exec(path) ?? [];
   if (method === undefined) return null;
   const no = value === 'true' ? '' : 'no ';
   if (map === 'followers') return method === 'has' ? named('', `${no}follower ${key}`) : null;
-  return method === 'has'
-    ? named('', `${no}${key} in ${spacedName(map)}`)
-    : named(`${map} of ${key}`, words[value] ?? value);
+  if (method === 'has') return named('', `${no}${key} in ${spacedName(map)}`);
+  return { ...measured(map, value), of: key };
 }
 
 const named = (name: string, text: string): Value => ({ name, text, of: '', isRead: true });

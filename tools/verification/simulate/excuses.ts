@@ -16,7 +16,11 @@ const outage: Excuses = {
 
 /** Whether an outage, or one of the `excuses`, explains the error of a call. */
 export function isExcused(cause: unknown, excuses: Excuses = {}): boolean {
-  if (!(cause instanceof RaftError)) return false;
+  return cause instanceof RaftError && isExcusedByName(cause, excuses);
+}
+
+/** For an error of another release, which has its own classes. */
+export function isExcusedByName(cause: Error, excuses: Excuses): boolean {
   // The member has stopped itself. The check of its `onFailure` judges why.
   if (cause.name === 'NodeStoppedError' && cause.cause !== undefined) return true;
   const excuse = excuses[cause.name] ?? outage[cause.name] ?? false;

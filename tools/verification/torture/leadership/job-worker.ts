@@ -5,10 +5,10 @@
 
 import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Leadership, LockLostError } from '../../../../runtime/entry-points/raftchart.ts';
-import { isTransient } from '../../../../runtime/member/named-job.ts';
+import type { Leadership } from '../../../../runtime/entry-points/raftchart.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
-import { report, serve, workerOptions } from '../worker-side.ts';
+import { isExcused } from '../../simulate/excuses.ts';
+import { fail, report, serve, workerOptions } from '../worker-side.ts';
 import { type Holding, TICK_MS, type WorkerOptions, type WorkerReport } from './job-messages.ts';
 
 const { id, dataDir, peers, clockRate, jobMs, logPaths } = workerOptions<WorkerOptions>();
@@ -61,7 +61,8 @@ const work =
 /** The TTL is short, so that another process gets the lock soon after its holder fails. */
 const LOCK_TTL_MS = 1200;
 
-const node = await openNode({ id, dataDir, peers, clusterToken: 'leader jobs' });
+const onFailure = (error: Error) => fail(`${error.stack}`);
+const node = await openNode({ id, dataDir, peers, clusterToken: 'leader jobs', onFailure });
 
 /** Requests the lock again whenever it is lost, or an outage fails the request. */
 async function workWithLock(): Promise<never> {
@@ -69,7 +70,7 @@ async function workWithLock(): Promise<never> {
     try {
       await node.locks.request('job', { ttlMs: LOCK_TTL_MS }, work('lock'));
     } catch (error) {
-      if (!(error instanceof LockLostError || isTransient(error))) throw error;
+      if (!isExcused(error, { LockLostError: true })) throw error;
     }
   }
 }

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { RaftError } from '../../../../runtime/base/errors.ts';
 import { HostTables } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards, type TableRecord } from '../../../../runtime/tables/table-record.ts';
+import { type Excuses, isExcusedByName } from '../../simulate/excuses.ts';
 import type { Change, KeyRange, Outcome } from '../../workload/store.ts';
 import { changeTable, readTable, scanTable, tableChangesOf } from '../../workload/table-store.ts';
 import { DELIMITER } from '../data-clients.ts';
@@ -45,29 +46,18 @@ const EXPECTED_PROBLEMS = [
   'slowStateMachine',
   'slowDisk',
 ];
-/** The same faults, or a close, can fail any call. These are names, because a release has other classes. */
-const OUTAGE_ERRORS = [
-  'NoLeaderError',
-  'NodeStoppedError',
-  'OutcomeUnknownError',
-  'QueueFullError',
-  'RequestTimeoutError',
-];
-/** The test chooses keys and hosts without knowing whether earlier calls have taken effect. */
-const MIGRATION_ERRORS = ['InvalidOptionsError', 'MigrationCancelledError'];
-const HOST_CHANGE_ERRORS = ['InvalidOptionsError', 'HostChangeRefusedError'];
-/** The errors that the manual allows only for some calls. */
-const ERRORS_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
+/** Besides those of an outage, the errors that the manual allows for each call. */
+const EXCUSES_OF_CALLS: Readonly<Record<string, Excuses>> = {
   // The clients exceed each limit on purpose, and change keys together that a split may separate.
-  change: ['DifferentPartsError', 'InvalidOptionsError', 'RequestTooLargeError'],
-  split: MIGRATION_ERRORS,
-  merge: MIGRATION_ERRORS,
-  move: MIGRATION_ERRORS,
-  retire: HOST_CHANGE_ERRORS,
-  remove: HOST_CHANGE_ERRORS,
-  // Another host may fail before it has listed its groups.
-  backUpAll: ['NotLeaderError'],
-  lock: ['LockLostError'],
+  change: { DifferentPartsError: true, InvalidOptionsError: /as a key of/, RequestTooLargeError: true },
+  split: { MigrationCancelledError: true },
+  merge: { MigrationCancelledError: true },
+  // The chosen hosts may be down, or not yet known to the directory.
+  move: { MigrationCancelledError: true, InvalidOptionsError: /no quorum there|: the hosts are / },
+  retire: { HostChangeRefusedError: true },
+  remove: { HostChangeRefusedError: true },
+  backUpAll: { NotLeaderError: /has not listed its groups/ },
+  lock: { LockLostError: true },
 };
 
 process.on('uncaughtException', (error) => fail(`${error.stack}`));
@@ -85,10 +75,15 @@ const host = await raftchart.openHost({
   onProblem: ({ kind, detail }) => {
     if (!EXPECTED_PROBLEMS.includes(kind)) fail(detail);
   },
+  onFailure: (error) => {
+    // The test retires hosts.
+    if (Object(error.cause).name !== 'HostRemovedError') fail(`${error.stack}`);
+  },
 });
 
-const isAmong = (cause: unknown, names: readonly string[]): cause is RaftError =>
-  cause instanceof raftchart.RaftError && names.includes(cause.name);
+let isClosing = false;
+const isExcused = (cause: unknown, excuses: Excuses = {}): cause is RaftError =>
+  cause instanceof raftchart.RaftError && isExcusedByName(cause, { NodeStoppedError: isClosing, ...excuses });
 
 /** The cluster may have no quorum yet, or another host may still be restoring the table. */
 async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
@@ -97,7 +92,7 @@ async function retried<Result>(call: () => Promise<Result>): Promise<Result> {
       return await call();
     } catch (cause) {
       const isRestoring = restoresFrom !== undefined && `${cause}`.includes('it is being restored');
-      if (!(isRestoring || isAmong(cause, OUTAGE_ERRORS))) throw cause;
+      if (!(isRestoring || isExcused(cause))) throw cause;
     }
   }
 }
@@ -167,11 +162,15 @@ export type TableCalls = typeof calls;
 
 /** An error that no fault explains ends the run. */
 function outcomeOf(cause: unknown, call: string): Outcome<never> {
-  if (!isAmong(cause, [...OUTAGE_ERRORS, ...(ERRORS_OF_CALLS[call] ?? [])])) throw cause;
+  if (!isExcused(cause, EXCUSES_OF_CALLS[call])) throw cause;
   const isRefused = cause.outcome === 'refused' || cause instanceof raftchart.InvalidOptionsError;
   return { kind: isRefused ? 'refused' : 'unknown', reason: `${cause}` };
 }
 
-// Exit in a later turn, so that the calls which the close has ended can still send their outcomes.
-process.on('SIGTERM', () => host.close().then(() => setImmediate(() => process.exit())));
+process.on('SIGTERM', async () => {
+  isClosing = true;
+  await host.close();
+  // Exit in a later turn, so that the calls which the close has ended can still send their outcomes.
+  setImmediate(() => process.exit());
+});
 serve(calls, outcomeOf);

@@ -1,6 +1,6 @@
 /** A machine that runs a node with a state machine on disk, and restarts it after each crash. */
 
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { defined } from '../../../../runtime/base/assert.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
@@ -34,6 +34,8 @@ export class DiskServer extends SimulatedMachine {
   readonly #world: World<HostsPlan>;
   readonly #ownIds = new Set<number>();
   #mustRestore = false;
+  /** At first, and after a power failure or a stop on a full disk, until a start has had free space. */
+  #startNeedsSpace = true;
 
   constructor(number: number, world: World<HostsPlan>, wires: SimulatedWires) {
     super(number, world, wires);
@@ -44,19 +46,20 @@ export class DiskServer extends SimulatedMachine {
     this.isWanted = true;
     if (this.life?.isAlive) return;
     const process = { id: this.id, world: this.#world, environment: this.boot(), life: defined(this.life) };
-    // The file is missing at a first start, and after a power failure or a failed save.
-    const rewritesLog = !this.drive.names.has(join(DATA_DIRECTORY, 'synced'));
     const exit = (cause: unknown) => {
       if (!process.life.isAlive) return;
       const text = `${cause} ${Object(cause).cause ?? ''}`;
       const lacksSpace = this.drive.thrownAtTick.has('ENOSPC') && text.includes('ENOSPC');
       // The log of a running node must wait for space instead.
-      const mayNeedIt = text.includes('state machine') || (rewritesLog && this.program === null);
+      const mayNeedIt = text.includes('state machine') || (this.#startNeedsSpace && this.program === null);
       if (!(lacksSpace && mayNeedIt)) this.#world.fail('stopped', this.id, text);
+      this.#startNeedsSpace = true;
       this.crash();
     };
     this.#open(process, exit).then((node) => {
-      if (process.life.isAlive) this.program = new Program(process, node);
+      if (!process.life.isAlive) return;
+      this.program = new Program(process, node);
+      this.#startNeedsSpace &&= this.drive.thrownAtTick.has('ENOSPC');
     }, exit);
   }
 
@@ -64,6 +67,7 @@ export class DiskServer extends SimulatedMachine {
     const { onCrash } = this;
     this.onCrash = null;
     onCrash?.();
+    this.#startNeedsSpace ||= !this.hasPower;
     super.crash();
     this.program?.end();
     this.program = null;
@@ -78,6 +82,7 @@ export class DiskServer extends SimulatedMachine {
     drive.put(BACKUP, backup);
     this.#ownIds.clear();
     this.#mustRestore = true;
+    this.#startNeedsSpace = true;
   }
 
   async #open({ id, world, environment, life }: Process, onFailure: (cause: unknown) => void) {

@@ -132,8 +132,8 @@ export class TableClients {
     // A move may name a host that has not joined yet, or is leaving.
     const mayLackHost = life !== null || joinTick !== null;
     // An outage of most of its hosts refuses it too.
-    const refusal = kind === 'move' && (mayLackHost || /it would have no quorum there/);
-    const excuses = { MigrationCancelledError: true, InvalidOptionsError: refusal };
+    const refusal = mayLackHost ? /no quorum there|: the hosts are / : /no quorum there/;
+    const excuses = { MigrationCancelledError: true, InvalidOptionsError: kind === 'move' && refusal };
     if (kind !== 'move') return program.call(`${kind} ${key}`, () => table[kind](key), { excuses });
     // The abort may come in any step of the migration, or after its end.
     const aborter = new AbortController();

@@ -1,4 +1,7 @@
-/** A process that can be paused. Its tasks are queued, and run in order when it resumes. */
+/**
+ * A process that can be paused. Its tasks are queued, and run in order when it resumes, but after the tasks
+ * that become due in that very tick.
+ */
 
 import type { Task, TaskOwner, Timeline } from './simulated-time.ts';
 

@@ -80,7 +80,7 @@ export class GroupClients {
     const { world } = this.#workload;
     const map = openMap(node, 'order');
     const writeTwice = async (key: string) => {
-      // `call` defers its work, so both calls can begin in one tick, in the opposite order.
+      // `call` defers its work, and the second call overtakes the first if a pause ends as it becomes due.
       let last: string | undefined;
       const set = (value: string) =>
         program.call('set', () => {

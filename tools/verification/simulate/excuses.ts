@@ -21,10 +21,16 @@ export function isExcused(cause: unknown, excuses: Excuses = {}): boolean {
 
 /** For an error of another release, which has its own classes. */
 export function isExcusedByName(cause: Error, excuses: Excuses): boolean {
-  // The member has stopped itself. The check of its `onFailure` judges why.
-  if (cause.name === 'NodeStoppedError' && cause.cause !== undefined) return true;
+  // The check of its `onFailure` judges why.
+  if (hasStoppedItself(cause)) return true;
   const excuse = excuses[cause.name] ?? outage[cause.name] ?? false;
   return typeof excuse === 'boolean' ? excuse : excuse.test(cause.message);
+}
+
+/** After a plain `stop()` the error has a cause too, but only another NodeStoppedError. */
+function hasStoppedItself({ name, cause }: Error): boolean {
+  if (name !== 'NodeStoppedError' || cause === undefined || cause === null) return false;
+  return (cause as Error).name !== name || hasStoppedItself(cause as Error);
 }
 
 /** With `block`, the application's code blocks its process. */

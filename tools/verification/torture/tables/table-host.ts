@@ -24,6 +24,8 @@ export interface TableHostOptions {
   readonly library?: string | null;
   /** The table comes from this backup. The first of the peers restores it, and the others wait for it. */
   readonly restoresFrom?: string;
+  /** The hosts that the test will retire. Only these may stop because they were removed. */
+  readonly retiring?: readonly string[];
 }
 
 const options = workerOptions<TableHostOptions>();
@@ -62,7 +64,7 @@ const EXCUSES_OF_CALLS: Readonly<Record<string, Excuses>> = {
 
 process.on('uncaughtException', (error) => fail(`${error.stack}`));
 
-const { library = null, lostAfterMs, restoresFrom, ...hostOptions } = options;
+const { library = null, lostAfterMs, restoresFrom, retiring = [], ...hostOptions } = options;
 /** A release has only some of these exports. */
 const raftchart: typeof import('../../../../runtime/entry-points/node.ts') = await (library === null
   ? import('../../../../runtime/entry-points/node.ts')
@@ -76,8 +78,8 @@ const host = await raftchart.openHost({
     if (!EXPECTED_PROBLEMS.includes(kind)) fail(detail);
   },
   onFailure: (error) => {
-    // The test retires hosts.
-    if (Object(error.cause).name !== 'HostRemovedError') fail(`${error.stack}`);
+    const isRetired = retiring.includes(options.id) && Object(error.cause).name === 'HostRemovedError';
+    if (!isRetired) fail(`${error.stack}`);
   },
 });
 

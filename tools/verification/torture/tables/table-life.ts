@@ -22,6 +22,7 @@ const ORIGINAL = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'] as const;
 const SUCCESSORS = ['h7', 'h8', 'h9'] as const;
 const RESTORED = ['r1', 'r2', 'r3'] as const;
 const NAMES: readonly string[] = [...ORIGINAL, ...SUCCESSORS, ...RESTORED];
+const RETIRING = ['h1', 'h3', 'h4', 'h6'];
 const COPIES = 3;
 const SHARDS = 8;
 const LOST_AFTER_MS = 15_000;
@@ -68,7 +69,7 @@ class TableLifeTest implements TortureTest<unknown> {
     await this.#stage(() => this.#lose('h5', 'at once'));
     await this.#stage(async () => {
       await this.#join(SUCCESSORS);
-      for (const name of ['h1', 'h3', 'h4', 'h6']) await this.#retire(name);
+      for (const name of RETIRING) await this.#retire(name);
     });
     await this.#stage(() => this.#checkLiveBackup());
     await this.#stage(() => this.#moveToNewCluster());
@@ -103,7 +104,7 @@ class TableLifeTest implements TortureTest<unknown> {
   async #add(names: readonly string[], options: Partial<TableHostOptions> = {}, contacts: string[] = []) {
     const addressOf = (name: string) => `127.0.0.1:${this.#firstPort + NAMES.indexOf(name)}`;
     const peers = Object.fromEntries([...names, ...contacts].map((name) => [name, addressOf(name)]));
-    const common = { peers, library: this.#released, lostAfterMs: LOST_AFTER_MS };
+    const common = { peers, library: this.#released, lostAfterMs: LOST_AFTER_MS, retiring: RETIRING };
     const added = await this.#cluster.startHosts(names, { ...common, ...options });
     this.#cluster.hosts = [...this.#cluster.hosts, ...added];
   }

@@ -35,6 +35,12 @@ it.each([
     'problem',
     /are not of one cluster/,
   ],
+  [
+    '--tables --seed 40024',
+    'a host cannot respond to a poll until it has dialled back, and the status awaits that poll for 5 s',
+    'status',
+    /h4 is unreachable/,
+  ],
 ])('npm run simulate -- --runs 1 %s still fails: %s', async (flags, _cause, id, seen) => {
   const { failure } = await runFlags(flags);
 

@@ -30,6 +30,13 @@ export class HostMonitor {
     await Promise.all(hosts.map((host) => this.#polls.get(host) ?? this.#poll(host)));
   }
 
+  /** Like `poll`, but repeats an earlier request if it fails: the host may have reconnected since. */
+  async pollAnew(hosts: readonly string[]): Promise<void> {
+    const askedBefore = hosts.filter((host) => this.#polls.has(host));
+    await this.poll(hosts);
+    await this.poll(askedBefore.filter((host) => this.#responses.get(host) === 'failed'));
+  }
+
   /** Whether each of the hosts is known to be silent, or has responded since `forgetReports`. */
   hasPolled(hosts: readonly string[]): boolean {
     return hosts.every((host) => this.#responses.has(host) || this.#isSilent(host));

@@ -2,6 +2,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { TABLE_VERSION } from '../../../runtime/groups/host-versions.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { bytesOfText } from '../../../runtime/member/store-keys.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
@@ -9,16 +10,20 @@ import type { HostReport } from '../../../runtime/tables/planner/cluster-view.ts
 import { HostMonitor } from '../../../runtime/tables/planner/host-monitor.ts';
 
 const report: HostReport = { usedBytes: 7, quotaBytes: null, replicas: [], groups: [] };
+const response = bytesOfText(JSON.stringify(report));
+
+function monitorThatCalls(call: (host: string) => Promise<Uint8Array>): HostMonitor {
+  const links = { calls: { handle: () => {}, call }, isReachable: () => true };
+  const host = { id: 'own', clock: new VirtualClock(), links, versions: { current: TABLE_VERSION } };
+  return new HostMonitor(host as unknown as RaftHost, () => report);
+}
 
 it('keeps the reports of a poll while that waits for a slow host', async () => {
-  const response = bytesOfText(JSON.stringify(report));
   let respond = () => {};
   const slow = new Promise<Uint8Array>((resolve) => {
     respond = () => resolve(response);
   });
-  const calls = { handle: () => {}, call: async (host: string) => (host === 'slow' ? await slow : response) };
-  const host = { id: 'own', clock: new VirtualClock(), links: { calls, isReachable: () => true } };
-  const monitor = new HostMonitor(host as unknown as RaftHost, () => report);
+  const monitor = monitorThatCalls(async (host) => (host === 'slow' ? await slow : response));
   const reporting = () => [...monitor.observe(['fast', 'slow']).reports.keys()];
 
   const poll = monitor.poll(['fast', 'slow']);
@@ -30,4 +35,21 @@ it('keeps the reports of a poll while that waits for a slow host', async () => {
   expect(reporting()).toEqual(['fast', 'slow']);
   monitor.forgetReports();
   expect(reporting()).toEqual([]);
+});
+
+it('repeats only a failed request that was sent before the call', async () => {
+  const asked: string[] = [];
+  const monitor = monitorThatCalls(async (host) => {
+    const isFirst = !asked.includes(host);
+    asked.push(host);
+    if (isFirst && host !== 'steady') throw new Error('No response.');
+    return response;
+  });
+  const hosts = ['reconnected', 'steady', 'hung'];
+
+  void monitor.poll(['reconnected', 'steady']);
+  await monitor.pollAnew(hosts);
+
+  expect([...monitor.observe(hosts).silentMs.keys()]).toEqual(['hung']);
+  expect(asked).toEqual([...hosts, 'reconnected']);
 });

@@ -35,12 +35,6 @@ it.each([
     'problem',
     /are not of one cluster/,
   ],
-  [
-    '--tables --seed 40024',
-    'a host cannot respond to a poll until it has dialled back, and the status awaits that poll for 5 s',
-    'status',
-    /h4 is unreachable/,
-  ],
 ])('npm run simulate -- --runs 1 %s still fails: %s', async (flags, _cause, id, seen) => {
   const { failure } = await runFlags(flags);
 
@@ -52,6 +46,10 @@ it.each([
   ['--tables --ticks 12000 --seed 10', 'a joining host learns the id before a founder does'],
 ])('npm run simulate -- --runs 1 %s reports no other history: %s', async (flags) => {
   expect((await runFlags(flags)).failure).toBeNull();
+});
+
+it('the status is current although a poll was lost while a host reconnected', async () => {
+  expect((await runFlags('--groups --seed 42098')).failure).toBeNull();
 });
 
 it('a start that restores tables waits until a lack of file descriptors has ended', async () => {

@@ -30,11 +30,10 @@ export class HostMonitor {
     await Promise.all(hosts.map((host) => this.#polls.get(host) ?? this.#poll(host)));
   }
 
-  /** Like `poll`, but repeats an earlier request if it fails: the host may have reconnected since. */
-  async pollAnew(hosts: readonly string[]): Promise<void> {
-    const askedBefore = hosts.filter((host) => this.#polls.has(host));
+  /** One failure is not enough to judge a host: its response is lost if it has not yet dialled back. */
+  async pollWithRetry(hosts: readonly string[]): Promise<void> {
     await this.poll(hosts);
-    await this.poll(askedBefore.filter((host) => this.#responses.get(host) === 'failed'));
+    await this.poll(hosts.filter((host) => this.#responses.get(host) === 'failed'));
   }
 
   /** Whether each of the hosts is known to be silent, or has responded since `forgetReports`. */

@@ -37,19 +37,18 @@ it('keeps the reports of a poll while that waits for a slow host', async () => {
   expect(reporting()).toEqual([]);
 });
 
-it('repeats only a failed request that was sent before the call', async () => {
+it('counts a connected host as silent only after two failed requests', async () => {
   const asked: string[] = [];
   const monitor = monitorThatCalls(async (host) => {
     const isFirst = !asked.includes(host);
     asked.push(host);
-    if (isFirst && host !== 'steady') throw new Error('No response.');
+    if (host === 'hung' || (host === 'reconnected' && isFirst)) throw new Error('No response.');
     return response;
   });
-  const hosts = ['reconnected', 'steady', 'hung'];
+  const hosts = ['steady', 'reconnected', 'hung'];
 
-  void monitor.poll(['reconnected', 'steady']);
-  await monitor.pollAnew(hosts);
+  await monitor.pollWithRetry(hosts);
 
   expect([...monitor.observe(hosts).silentMs.keys()]).toEqual(['hung']);
-  expect(asked).toEqual([...hosts, 'reconnected']);
+  expect(asked).toEqual([...hosts, 'reconnected', 'hung']);
 });

@@ -35,7 +35,9 @@ export async function waitForWork(
     const checkAtMs = tables.nowMs() + CHECK_INTERVAL_MS;
     while (isWaiting() && tables.nowMs() < checkAtMs) await tables.progress(signal);
     if (!isWaiting()) return;
-    const obstacle = obstacleIn(await tables.polledView(), work);
+    // The next check is the retry.
+    await tables.monitor.poll(tables.view().hosts);
+    const obstacle = obstacleIn(tables.view(), work);
     if (obstacle !== null && wasBlocked && isWaiting()) throw blocked(work, obstacle);
     wasBlocked = obstacle !== null;
   }

@@ -52,6 +52,10 @@ it('the status is current although a poll was lost while a host reconnected', as
   expect((await runFlags('--groups --seed 42098')).failure).toBeNull();
 });
 
+it('the order of events is that of the calls, also if a pause has swapped two of them', async () => {
+  expect((await runFlags('--actors --seed 42035')).failure).toBeNull();
+});
+
 it('a start that restores tables waits until a lack of file descriptors has ended', async () => {
   expect((await runFlags('--tables --restore --seed 12051')).failure).toBeNull();
 });

@@ -88,9 +88,12 @@ export class BankClients {
     const transfer = async () => {
       const { id, amount } = this.#newAmount(version);
       const record = { from, to, sender: account, isAcknowledged: false };
-      this.#transfers.set(id, record);
       const type = version > 1 && random.chance(0.3) ? 'give' : 'transfer';
-      const outcome = await call(() => account.send(from, { type, id, amount, to }));
+      const outcome = await call(() => {
+        // Not earlier, because a process that was paused may make its calls in another order.
+        this.#transfers.set(id, record);
+        return account.send(from, { type, id, amount, to });
+      });
       record.isAcknowledged = typeof outcome === 'object' && outcome.result === true;
     };
     await Promise.all(Array.from({ length: random.pick([1, 1, 4]) }, transfer));

@@ -18,6 +18,18 @@ it.each([
     /lost its lock/,
   ],
   [
+    '--slow --seed 42059',
+    'a lock expires while its member lags behind a new leader on a full link',
+    'lock',
+    /lost its lock/,
+  ],
+  [
+    '--slow --seed 42014',
+    'two groups elect at once on slow disks, and late votes cause three elections',
+    'takeover',
+    /No successor/,
+  ],
+  [
     '--slow --seed 12017',
     'a late vote causes a second election, and then the successor needs a voter that lacks a snapshot',
     'transfer',

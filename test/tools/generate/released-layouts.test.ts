@@ -57,6 +57,13 @@ it('the advised version is one that no other feature has taken, but an earlier t
   expect(changesIn(withHops('@since 2 @default 0'), heading)).toEqual([]);
 });
 
+it('a change that breaks several released versions is reported once', () => {
+  const withHops = both.replace(count, `${count}\n  readonly hops: number;`);
+  const secondRelease = released.replace('version 1', 'version 2');
+
+  expect(changesIn(withHops, secondRelease)).toEqual([expect.stringContaining('Add @since 3 ')]);
+});
+
 it.each([
   [
     'a new field',

@@ -36,7 +36,9 @@ export function changedLayouts(
     const own = Math.max(...[...present.keys()].filter((other) => other <= version));
     return differences(layout, present.get(own) ?? new Map(), next);
   });
-  return changes.map(({ type, field, ...refusal }) => ({
+  // One change usually breaks every released version.
+  const distinct = new Map(changes.map((change) => [`${change.type} ${change.problem}`, change]));
+  return [...distinct.values()].map(({ type, field, ...refusal }) => ({
     location: locationOf(sources, type, field),
     ...refusal,
   }));

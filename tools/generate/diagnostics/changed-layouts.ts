@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LAYOUTS_FILE } from '../codec/emit-codec.ts';
 import type { GeneratedFile } from '../printer.ts';
-import type { Refusal } from '../refusal.ts';
+import { type Refusal, Refusals } from '../refusal.ts';
 import { positionAt, type Sources } from './spec-sources.ts';
 
 const RELEASED_FILE = 'spec/released-layouts.txt';
@@ -36,12 +36,11 @@ export function changedLayouts(
     const own = Math.max(...[...present.keys()].filter((other) => other <= version));
     return differences(layout, present.get(own) ?? new Map(), next);
   });
-  // One change usually breaks every released version.
-  const distinct = new Map(changes.map((change) => [`${change.type} ${change.problem}`, change]));
-  return [...distinct.values()].map(({ type, field, ...refusal }) => ({
-    location: locationOf(sources, type, field),
-    ...refusal,
-  }));
+  // One change usually breaks every released version, and `Refusals` reports it once.
+  const refusals = new Refusals();
+  for (const { type, field, problem, fix } of changes)
+    refusals.add(locationOf(sources, type, field), problem, fix);
+  return refusals.all;
 }
 
 interface Change extends Omit<Refusal, 'location'> {

@@ -73,6 +73,17 @@ it.each<[string, number, KvRequest[], number]>([
   expect(wholeOf(machineAt(version, ...requests).snapshot())[6]).toBe(format);
 });
 
+it('a size request after a compaction takes nothing from an open snapshot', () => {
+  const before = machineAt(WITH_LISTED_REVISIONS, put('a'), del('a'), put('b'), compact(3));
+  const machine = restored(wholeOf(before.snapshot()));
+  const [snapshot, expected] = [machine.snapshot(), wholeOf(machine.snapshot())];
+
+  ask(machine, compact(4));
+  ask(machine, { kind: 'size' });
+
+  expect(Buffer.compare(wholeOf(snapshot), expected)).toBe(0);
+});
+
 it.each([[[]], [[compact(2)]]])('a list that contradicts the versions is rejected (%j)', (requests) => {
   const snapshot = Buffer.from(wholeOf(machineAt(WITH_LISTED_REVISIONS, outOfOrder, ...requests).snapshot()));
 

@@ -17,13 +17,16 @@ const everything = { prevKv: false, withoutPuts: false, withoutDeletions: false 
 interface KnownWatch {
   readonly name: string;
   readonly startRevision: number;
+  /** The first revision that it must report. */
+  readonly first: number;
   /** The revision from which the client would resume. Undefined until the watch is created. */
   next: number | undefined;
 }
 
 /** Puts one key at each revision, and checks each response against what its watchers have received. */
 class Client {
-  readonly #machine = new KeyValueMachine();
+  readonly #later: (() => void)[] = [];
+  readonly #machine = new KeyValueMachine({ later: (work) => this.#later.push(work) });
   readonly stream = new WatchStream({
     watchers: this.#machine.watchers,
     turns: new WorkTurns(),
@@ -41,11 +44,23 @@ class Client {
     this.#keys.push(name);
   }
 
+  /** Changes so many other keys in one revision that the store wakes the watchers only later. */
+  flood(): void {
+    for (let count = 0; count < 1100; count++) this.put(`c${count}`);
+    answerTo(this.#machine, del('c', { rangeEnd: key('d') }));
+    this.#keys.push('c');
+  }
+
   /** `offset` is the distance from the next revision; undefined for a watch without a start revision. */
   watch(name: string, offset: number | undefined): void {
     const startRevision = offset === undefined ? 0 : Math.max(2, this.#keys.length + offset);
     const watchId = BigInt(this.#watches.size + 1);
-    this.#watches.set(watchId, { name, startRevision, next: undefined });
+    this.#watches.set(watchId, {
+      name,
+      startRevision,
+      first: startRevision || this.#keys.length,
+      next: undefined,
+    });
     const range = { key: key(name), rangeEnd: key(''), ...everything };
     this.stream.watch({ range, startRevision, watchId, allowsFragments: false, wantsProgress: true });
   }
@@ -53,6 +68,7 @@ class Client {
   /** Lets the stream run for one turn. */
   async take(): Promise<void> {
     if (!this.#isTaking) void this.stream.next().then((answer) => this.#arrived.push(answer));
+    this.#later.shift()?.();
     await turn();
     const answer = this.#arrived.shift();
     this.#isTaking = answer === undefined;
@@ -68,7 +84,10 @@ class Client {
     const { watchId, revision, isCreated, events } = answer;
     this.answers.push(answer);
     for (const [id, watch] of this.#watches) {
-      if (isCreated && id === watchId) watch.next = watch.startRevision || revision + 1;
+      if (isCreated && id === watchId) {
+        watch.next = watch.startRevision || revision + 1;
+        expect(watch.next).toBe(watch.first);
+      }
       if (isCreated || watch.next === undefined || (id !== watchId && watchId !== NO_WATCHER)) continue;
       expect(revision).toBeGreaterThanOrEqual(Math.max(watch.startRevision, watch.next - 1));
       expect(events.map(({ pair }) => pair.modRevision)).toEqual(this.#missing(watch, revision));
@@ -84,18 +103,20 @@ class Client {
 it('a client that resumes after any response gets no gap, duplicate or event before its start', async () => {
   const name = fc.constantFrom('a', 'b');
   const offset = fc.option(fc.integer({ min: -5, max: 3 }), { nil: undefined, freq: 3 });
-  const step = fc.oneof(
+  const usual = fc.oneof(
     fc.record({ do: fc.constant('put' as const), name }),
     fc.record({ do: fc.constant('watch' as const), name, offset }),
     fc.record({ do: fc.constantFrom('requestProgress' as const, 'reportProgress' as const) }),
     fc.constant({ do: 'take' as const }),
   );
+  const step = fc.oneof({ arbitrary: usual, weight: 60 }, fc.constant({ do: 'flood' as const }));
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 40, size: 'max' }), async (steps) => {
       const client = new Client();
       for (const each of steps) {
         if (each.do === 'watch') client.watch(each.name, each.offset);
         else if (each.do === 'put') client.put(each.name);
+        else if (each.do === 'flood') client.flood();
         else if (each.do === 'take') await client.take();
         else client.stream[each.do]();
       }

@@ -195,7 +195,7 @@ export class WatchService {
     // A start revision beyond this server's means that the client may have seen that revision on another
     // server. Some clients resume from the revision in the create response, so this server tries to catch up
     // before it sends that response.
-    const isAhead = options.startRevision > this.#watchers.through + 1;
+    const isAhead = options.startRevision > this.#watchers.latest + 1;
     try {
       await this.#backend.gate.admit(call, isAhead ? READ_PATIENTLY : READ_LOCALLY, options.range);
       stream.watch(options);

@@ -1,4 +1,4 @@
-/** Reads the changes to a key range from the store's history, always in whole revisions. */
+/** Reads the changes to a key range from the store's history: whole revisions, or a large one in pieces. */
 
 import { defined } from '../../base/assert.ts';
 import { type ByteString, keyAfter } from '../byte-string.ts';
@@ -15,6 +15,9 @@ import type { Steps, WorkMeter } from '../work-meter.ts';
 /** A batch ends after the revision that reaches one of these limits. */
 const BATCH_EVENTS = 1000;
 const BATCH_BYTES = 512 * 1024;
+/** A piece of a large revision ends with the event that reaches one of these limits. */
+const PIECE_EVENTS = 500;
+const PIECE_BYTES = 64 * 1024;
 /** The cost, in WorkMeter units, of skipping a change outside the range. */
 const CHANGE_UNITS = 1 / 16;
 /**
@@ -40,7 +43,10 @@ export interface WatchedRange extends KeyRange {
   readonly withoutDeletions: boolean;
   /** Allows starting at the compacted revision, even though this server may not have its deletions. */
   readonly mayMissDeletions?: boolean;
-  /** Delivers the events of a revision in the order of its operations, as etcd does. Default: key order. */
+  /**
+   * Delivers the events of a revision in the order of its operations, as etcd does. They then need no sort,
+   * so a revision that alone exceeds a batch is left to a {@link LargeRevision}. Default: key order.
+   */
   readonly inOperationOrder?: boolean;
 }
 
@@ -54,8 +60,6 @@ export interface NextEvents {
   readonly isStart: boolean;
   /** False if `from` was compacted before the watcher was opened. It may not read retained history. */
   readonly wasWatchable: boolean;
-  /** Set by the read when it yields with more events than an ordinary batch has. */
-  isLarge: boolean;
 }
 
 export interface EventBatch {
@@ -63,11 +67,13 @@ export interface EventBatch {
   readonly events: readonly KeyEvent[];
   /** Every event up to this revision is in this batch or in an earlier one. */
   readonly through: number;
+  /** True if the batch is empty because the revision after `through` must be read in pieces. */
+  readonly isLargeNext?: boolean;
 }
 
 /**
  * Yields whenever the meter is spent. Returns undefined if the changes at `from` have been compacted. Memory
- * use is bounded by the batch limits plus the size of one revision.
+ * use is bounded by the batch limits plus one revision, or with `inOperationOrder` by twice those limits.
  */
 export function* readEvents(
   store: KeyValueStore,
@@ -88,13 +94,9 @@ export function* readEvents(
   for (const changes = store.changesFrom(from); changes.revision <= now; changes.advance()) {
     if (changes.revision !== batch.revision) yield* batch.sortRevision(meter);
     if (!batch.advanceTo(changes.revision)) return batch.finish();
-    if (meter.isSpent) {
-      next.isLarge = batch.isFull;
-      yield;
-    }
+    if (meter.isSpent) yield;
     if (isCompacted(changes.revision)) return batch.finishCompacted();
-    meter.countItems(CHANGE_UNITS);
-    batch.add(changes, meter);
+    if (!batch.add(changes, meter)) return batch.finishBeforeLarge();
   }
   yield* batch.sortRevision(meter);
   batch.advanceTo(now + 1);
@@ -102,9 +104,8 @@ export function* readEvents(
 }
 
 class BatchBuilder {
-  readonly #store: KeyValueStore;
   readonly #range: WatchedRange;
-  readonly #end: ByteString | undefined;
+  readonly #source: EventSource;
   readonly #events: KeyEvent[] = [];
   readonly #from: number;
   /** The revision whose changes are being added, and the number of events before it. */
@@ -113,21 +114,17 @@ class BatchBuilder {
   /** False if the events of the current revision are not in key order. */
   #isSorted = true;
   #bytes = 0;
+  #bytesBefore = 0;
 
   constructor(store: KeyValueStore, range: WatchedRange, from: number) {
-    this.#store = store;
     this.#range = range;
-    this.#end = range.rangeEnd === '' ? keyAfter(range.key) : endOf(range.rangeEnd);
+    this.#source = new EventSource(store, range);
     this.#from = from;
     this.#revision = from;
   }
 
   get revision(): number {
     return this.#revision;
-  }
-
-  get isFull(): boolean {
-    return this.#events.length >= BATCH_EVENTS || this.#bytes >= BATCH_BYTES;
   }
 
   /**
@@ -147,26 +144,24 @@ class BatchBuilder {
   advanceTo(revision: number): boolean {
     if (revision === this.#revision) return true;
     this.#eventsBefore = this.#events.length;
-    const { isFull } = this;
+    this.#bytesBefore = this.#bytes;
+    const isFull = fillsBatch(this.#events.length, this.#bytes);
     // The revisions in between have no events, so the batch covers them too.
     this.#revision = isFull ? this.#revision + 1 : revision;
     return !isFull;
   }
 
-  add(changes: ChangeCursor, meter: WorkMeter): void {
-    const { key, revision, isDeletion } = changes;
-    if (key < this.#range.key || (this.#end !== undefined && key >= this.#end)) return;
-    if (isDeletion ? this.#range.withoutDeletions : this.#range.withoutPuts) return;
-    const version = isDeletion ? undefined : this.#store.putAt(key, revision);
-    if (version === undefined && !isDeletion) return;
-    const pair = version === undefined ? deletedPair(key, revision) : this.#pair(key, version, meter);
-    const previous =
-      version?.createRevision === revision ? undefined : this.#pairBefore(key, revision, meter);
-    if (this.#events.length > this.#eventsBefore && key < defined(this.#events.at(-1)).pair.key)
-      this.#isSorted = false;
-    this.#events.push({ kind: isDeletion ? 'delete' : 'put', pair, previous });
-    this.#bytes += key.length + pair.value.length + (previous?.value.length ?? 0);
-    meter.countItems(1);
+  /** Returns false, and adds nothing, if the current revision must be read in pieces. */
+  add(changes: ChangeCursor, meter: WorkMeter): boolean {
+    const event = this.#source.eventAt(changes, meter);
+    if (event === undefined) return true;
+    const count = this.#events.length - this.#eventsBefore;
+    if (this.#range.inOperationOrder === true && fillsBatch(count, this.#bytes - this.#bytesBefore))
+      return false;
+    if (count > 0 && event.pair.key < defined(this.#events.at(-1)).pair.key) this.#isSorted = false;
+    this.#events.push(event);
+    this.#bytes += payloadBytes(event);
+    return true;
   }
 
   finish(): EventBatch {
@@ -179,17 +174,117 @@ class BatchBuilder {
     return this.#revision === this.#from ? undefined : this.finish();
   }
 
+  finishBeforeLarge(): EventBatch {
+    this.#events.length = this.#eventsBefore;
+    return { ...this.finish(), isLargeNext: this.#eventsBefore === 0 };
+  }
+}
+
+const fillsBatch = (events: number, bytes: number) => events >= BATCH_EVENTS || bytes >= BATCH_BYTES;
+
+/**
+ * Reads one revision in pieces. Between them it holds only a position in the history, and pins nothing: a
+ * client that does not read must not hold back a compaction.
+ */
+export class LargeRevision {
+  readonly revision: number;
+  readonly #currentStore: () => KeyValueStore;
+  readonly #store: KeyValueStore;
+  readonly #source: EventSource;
+  #changes: ChangeCursor;
+  /** One event is kept for the next piece, so that the last piece is not empty. */
+  #kept: KeyEvent[] = [];
+
+  /** @param revision Its changes must be in the history now. */
+  constructor(currentStore: () => KeyValueStore, range: WatchedRange, revision: number) {
+    this.revision = revision;
+    this.#currentStore = currentStore;
+    this.#store = currentStore();
+    this.#source = new EventSource(this.#store, range);
+    this.#changes = this.#store.changesFrom(revision);
+  }
+
+  /** True after the last piece. */
+  get isRead(): boolean {
+    return this.#changes.revision !== this.revision;
+  }
+
+  /** Whether the next events have their previous pairs. */
+  get hasPreviousPairs(): boolean {
+    return this.#source.hasPairsBefore(this.revision);
+  }
+
+  /**
+   * Returns the next piece, which may be empty if the meter is spent. Returns undefined once a later revision
+   * has been compacted, or a restore has replaced the store. A compaction at this very revision frees only
+   * the previous pairs, which later events then lack.
+   */
+  next(meter: WorkMeter): KeyEvent[] | undefined {
+    const store = this.#store;
+    if (store !== this.#currentStore() || store.freeableRevision > this.revision) return undefined;
+    const events = this.#kept;
+    for (let bytes = 0; !this.isRead; ) {
+      const event = this.#source.eventAt(this.#changes, meter);
+      this.#changes.advance();
+      if (event !== undefined) {
+        events.push(event);
+        bytes += payloadBytes(event);
+      }
+      if (events.length > PIECE_EVENTS || bytes >= PIECE_BYTES || meter.isSpent) break;
+    }
+    this.#kept = this.isRead ? [] : events.splice(-1);
+    return events;
+  }
+
+  /** Starts again at the first piece. Call it directly after the last one. */
+  rewind(): void {
+    this.#changes = this.#store.changesFrom(this.revision);
+  }
+}
+
+/** Turns the changes that a watcher has asked for into events. */
+class EventSource {
+  readonly #store: KeyValueStore;
+  readonly #range: WatchedRange;
+  readonly #end: ByteString | undefined;
+
+  constructor(store: KeyValueStore, range: WatchedRange) {
+    this.#store = store;
+    this.#range = range;
+    this.#end = range.rangeEnd === '' ? keyAfter(range.key) : endOf(range.rangeEnd);
+  }
+
+  eventAt({ revision, key, isDeletion }: ChangeCursor, meter: WorkMeter): KeyEvent | undefined {
+    meter.countItems(CHANGE_UNITS);
+    if (key < this.#range.key || (this.#end !== undefined && key >= this.#end)) return undefined;
+    if (isDeletion ? this.#range.withoutDeletions : this.#range.withoutPuts) return undefined;
+    const version = isDeletion ? undefined : this.#store.putAt(key, revision);
+    if (version === undefined && !isDeletion) return undefined;
+    const pair = version === undefined ? deletedPair(key, revision) : this.#pair(key, version, meter);
+    const previous =
+      version?.createRevision === revision ? undefined : this.#pairBefore(key, revision, meter);
+    meter.countItems(1);
+    return { kind: isDeletion ? 'delete' : 'put', pair, previous };
+  }
+
+  hasPairsBefore(revision: number): boolean {
+    return this.#range.prevKv && revision > this.#store.freeableRevision;
+  }
+
   #pair(key: ByteString, version: KeyVersion, meter: WorkMeter): KeyValue {
     if (version.chunk instanceof DiskValues) meter.countItems(DISK_UNITS);
     return this.#store.pair(key, version);
   }
 
   #pairBefore(key: ByteString, revision: number, meter: WorkMeter): KeyValue | undefined {
-    if (!this.#range.prevKv || revision - 1 < this.#store.freeableRevision) return undefined;
+    if (!this.hasPairsBefore(revision)) return undefined;
     const version = this.#store.versionAt(key, revision - 1);
     return version === undefined ? undefined : this.#pair(key, version, meter);
   }
 }
+
+const payloadBytes = ({ pair, previous }: KeyEvent) =>
+  pair.key.length + pair.value.length + (previous?.value.length ?? 0);
 
 function deletedPair(key: ByteString, modRevision: number): KeyValue {
   return { key, modRevision, createRevision: 0, version: 0, lease: 0n, value: NOTHING };

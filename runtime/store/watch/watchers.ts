@@ -7,7 +7,13 @@ import type { KeyValueStore } from '../key-value-store.ts';
 import { endOf } from '../range-arrangement.ts';
 import type { KeyRange } from '../requests.ts';
 import type { Steps, WorkMeter } from '../work-meter.ts';
-import { type EventBatch, type NextEvents, readEvents, type WatchedRange } from './change-reader.ts';
+import {
+  type EventBatch,
+  LargeRevision,
+  type NextEvents,
+  readEvents,
+  type WatchedRange,
+} from './change-reader.ts';
 import { IntervalTree } from './interval-tree.ts';
 
 /** How many changes to dispatch per batch, which takes less than a millisecond. */
@@ -180,7 +186,7 @@ class SharedReader {
     const steps = readEvents(store, next, meter);
     const { done, value: batch } = steps.next();
     if (done !== true) {
-      // A batch of several slices is not shared: a compaction may run in between, and its size is unbounded.
+      // A batch of several slices is not shared: a compaction may run in between.
       yield;
       return yield* steps;
     }
@@ -225,7 +231,6 @@ export class Watcher {
   readonly #group: WatcherGroup<Watcher>;
   /** The first revision whose events were not read yet. */
   #next: number;
-  #unfinished: NextEvents | undefined;
   #hasRead = false;
   #isWaiting = false;
   #isClosed = false;
@@ -246,11 +251,6 @@ export class Watcher {
     return this.#next;
   }
 
-  /** True while a read is in the middle of a large revision, whose events it holds. */
-  get holdsManyEvents(): boolean {
-    return this.#unfinished?.isLarge === true;
-  }
-
   /**
    * Reads the next events. Yields whenever the meter is spent. Returns undefined if events were compacted
    * before they were read; the watcher must then be closed.
@@ -261,10 +261,10 @@ export class Watcher {
     const store = this.#options.store();
     const { reader, range } = this.#options;
     const wasWatchable = this.#options.wasWatchable || this.#hasRead;
-    const next = { range, from: this.#next, until, isStart: !this.#hasRead, wasWatchable, isLarge: false };
-    this.#unfinished = next;
+    const next = { range, from: this.#next, until, isStart: !this.#hasRead, wasWatchable };
     const batch = reader.find(next) ?? (yield* reader.read(store, next, meter));
-    this.#unfinished = undefined;
+    // `readLarge` would read another store than the one in which the large revision was found.
+    if (batch?.isLargeNext === true && store !== this.#options.store()) return yield* this.read(meter, until);
     this.#hasRead = true;
     if (batch === undefined || this.#isClosed) return batch;
     this.#next = batch.through + 1;
@@ -273,6 +273,16 @@ export class Watcher {
     this.#isWaiting = store === this.#options.store() && batch.through >= store.readView.revision;
     if (this.#isWaiting) this.#group.waiting.add(this);
     return batch;
+  }
+
+  /** Call it directly after a read that has ended with `isLargeNext`. */
+  readLarge(): LargeRevision {
+    return new LargeRevision(this.#options.store, this.#options.range, this.#next);
+  }
+
+  /** Continues after a large revision. Until then it counts as unread, so that a compaction waits for it. */
+  pass({ revision }: LargeRevision): void {
+    this.#next = revision + 1;
   }
 
   /** Called by {@link Watchers} when a waiting watcher may have events at or after `revision`. */

@@ -1,6 +1,7 @@
 /** The request and response of a call, with HTTP/1.1 or HTTP/2. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { CallMemory, type ConnectionMemory } from '../../http2/call-memory.ts';
+import { ErrorCode } from '../../http2/frames.ts';
 import type { Http2Request, Http2Response } from '../../http2/serve-stream.ts';
 
 export type CallRequest = IncomingMessage | Http2Request;
@@ -34,6 +35,12 @@ export const memoryOf = (call: CallRequest | CallResponse) =>
 
 /** Charges memory to the call until it ends. Returns false and cancels the call if there is no room. */
 export const hold = (call: CallRequest, bytes: number): boolean => memoryOf(call)?.hold(bytes) ?? true;
+
+/** Aborts a response that cannot be completed. gRPC clients resume after this code, but not after CANCEL. */
+export function resetCall(response: CallResponse): void {
+  if ('stream' in response) response.stream.close(ErrorCode.internalError);
+  else response.destroy();
+}
 
 /**
  * Exempts a request that is a stream of messages from the time limit for stalled requests. HTTP/1.1 does so

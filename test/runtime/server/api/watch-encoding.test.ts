@@ -1,39 +1,37 @@
 /** Compares watch responses, whose JSON and protobuf are written directly, with those of protobuf-es. */
 
-import { toBinary, toJson } from '@bufbuild/protobuf';
+import { toBinary, toJsonString } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { HeaderWriter } from '../../../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
-import { watchResponseChunks } from '../../../../runtime/server/api/etcd/watch/watch-protobuf.ts';
-import { type WatchResult, watchResult } from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
+import { envelopedJsonFormat, gatewayFormat } from '../../../../runtime/server/api/etcd/watch/watch-json.ts';
+import { protobufFormat } from '../../../../runtime/server/api/etcd/watch/watch-protobuf.ts';
+import {
+  type WatchFormat,
+  type WatchResult,
+  watchResult,
+} from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
 import { watchResponse } from '../../../../runtime/server/api/etcd/watch/watch-translation.ts';
-import { watchResponseJson } from '../../../../runtime/server/api/http/gateway/watch-json.ts';
-import { WatchResponseSchema } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
+import { type WatchResponse, WatchResponseSchema } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 
 const int64 = fc.oneof(fc.constant(0n), fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }));
 const uint64 = fc.oneof(fc.constant(0n), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }));
 const count = fc.oneof(fc.constant(0), fc.maxSafeNat());
 const bytes = fc.uint8Array({ maxLength: 100 });
-const header = fc.record({
-  $typeName: fc.constant('etcdserverpb.ResponseHeader' as const),
-  clusterId: uint64,
-  memberId: uint64,
-  revision: int64,
-  raftTerm: uint64,
-});
-const pair = fc.record({
-  key: bytes.map((key) => Buffer.from(key).toString('latin1') as ByteString),
-  createRevision: count,
-  modRevision: count,
-  version: count,
-  lease: int64,
-  value: bytes,
-});
-const event = fc.record({
-  kind: fc.constantFrom('put' as const, 'delete' as const),
-  pair,
-  previous: fc.option(pair, { nil: undefined }),
+const header = fc.record({ clusterId: uint64, memberId: uint64, raftTerm: uint64 });
+const key = fc.uint8Array({ minLength: 1 }).map((key) => Buffer.from(key).toString('latin1') as ByteString);
+const event = key.chain((key) => {
+  const pair = fc.record({
+    key: fc.constant(key),
+    createRevision: count,
+    modRevision: count,
+    version: count,
+    lease: int64,
+    value: bytes,
+  });
+  const kind = fc.constantFrom('put' as const, 'delete' as const);
+  return fc.record({ kind, pair, previous: fc.option(pair, { nil: undefined }) });
 });
 const answer = fc
   .record({
@@ -48,59 +46,52 @@ const answer = fc
   })
   .map(({ watchId, revision, ...more }) => watchResult(watchId, revision, more));
 
-it('a directly written watch response has the same bytes as that of protobuf-es', async () => {
-  await fc.assert(
-    fc.asyncProperty(answer, header, async (answer, header) => {
-      const general = toJson(WatchResponseSchema, watchResponse({ answer, header }), {
-        useProtoFieldName: true,
-      });
-
-      let text = '';
-      for await (const part of watchResponseJson({ answer, header })) text += part;
-
-      expect(text).toBe(JSON.stringify(general));
-    }),
-    { numRuns: 500 },
-  );
-});
-
-function expectProtobuf(results: readonly WatchResult[], writer: HeaderWriter): Buffer[] {
-  const general = results.flatMap((answer) => {
-    const header = writer.message(answer.revision);
-    const message = toBinary(WatchResponseSchema, watchResponse({ answer, header }));
-    const prefix = Buffer.alloc(5);
-    prefix.writeUInt32BE(message.length, 1);
-    return [prefix, message];
-  });
-  const chunks = [...watchResponseChunks({ results, bytes: 0 }, writer)];
-  expect(Buffer.concat(chunks).equals(Buffer.concat(general))).toBe(true);
-  return chunks;
+function enveloped(message: Uint8Array): Buffer {
+  const prefix = Buffer.alloc(5);
+  prefix.writeUInt32BE(message.length, 1);
+  return Buffer.concat([prefix, message]);
 }
 
-it('a batch of protobuf responses has the same bytes too, also if watchers share their events', () => {
-  const property = fc.property(fc.array(answer, { maxLength: 4 }), header, (answers, header) => {
-    const results = answers.flatMap((each) => [each, { ...each, watchId: 7n }]);
+const jsonOf = (response: WatchResponse, useProtoFieldName = false) =>
+  toJsonString(WatchResponseSchema, response, { useProtoFieldName });
 
-    expectProtobuf(results, new HeaderWriter(header));
-    expectProtobuf(results.toReversed(), new HeaderWriter(header));
+/** A piece for each event. */
+function inPieces(result: WatchResult, { sizeOf }: WatchFormat): WatchResult[] {
+  const lists = result.events.map((event) => [event]);
+  const allEventBytes = lists.reduce((bytes, events) => bytes + (sizeOf?.(events) ?? 0), 0);
+  const pieces = lists.map((events, at) => {
+    return {
+      ...result,
+      events,
+      piece: { isFirst: at === 0, isLast: at === lists.length - 1, allEventBytes },
+    };
   });
-  fc.assert(property, { numRuns: 300 });
-});
+  return pieces.length > 0 ? pieces : [result];
+}
 
-it('a response with many events is written in chunks, for each watcher that shares them', () => {
-  const pair = {
-    key: 'a' as ByteString,
-    createRevision: 2,
-    version: 1,
-    lease: 0n,
-    value: new Uint8Array(1000),
-  };
-  const events = Array.from({ length: 200 }, (_, modRevision) => {
-    return { kind: 'put', pair: { ...pair, modRevision }, previous: undefined } as const;
-  });
-  const results = [1n, 2n].map((watchId) => watchResult(watchId, 200, { events }));
+it.each<[string, WatchFormat, (response: WatchResponse) => Buffer]>([
+  ['protobuf', protobufFormat, (response) => enveloped(toBinary(WatchResponseSchema, response))],
+  ['JSON', envelopedJsonFormat, (response) => enveloped(Buffer.from(jsonOf(response)))],
+  ['gateway', gatewayFormat, (response) => Buffer.from(`{"result":${jsonOf(response, true)}}\n`)],
+])(
+  '%s responses have the bytes of protobuf-es, also in pieces or with shared events',
+  (_, format, encode) => {
+    const property = fc.property(fc.array(answer, { maxLength: 4 }), header, (answers, identity) => {
+      const writer = new HeaderWriter(identity);
+      const results = answers.flatMap((each) => [each, { ...each, watchId: 7n }]);
+      const hexOf = (batches: (readonly WatchResult[])[]) =>
+        Buffer.concat(batches.flatMap((results) => format.encode({ results, bytes: 0 }, writer))).toString(
+          'hex',
+        );
 
-  const chunks = expectProtobuf(results, new HeaderWriter({ clusterId: 1n, memberId: 2n, raftTerm: 3n }));
+      const general = results.map((result) => encode(watchResponse(result, writer.message(result.revision))));
 
-  expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(70_000);
-});
+      const expected = Buffer.concat(general).toString('hex');
+      expect(hexOf([results])).toBe(expected);
+      expect(hexOf(results.flatMap((result) => inPieces(result, format)).map((piece) => [piece]))).toBe(
+        expected,
+      );
+    });
+    fc.assert(property, { numRuns: 200 });
+  },
+);

@@ -1,16 +1,19 @@
 /**
- * What a client may conclude from a progress notification. Clients resume from it, and Kubernetes relies on
- * it to serve reads from its cache.
+ * The responses of a stream, before they are encoded. Clients resume from a progress notification, and
+ * Kubernetes relies on it to serve reads from its cache.
  */
 import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
+import { protobufFormat } from '../../../../runtime/server/api/etcd/watch/watch-protobuf.ts';
 import { NO_WATCHER, type WatchResult } from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
-import { WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
+import { CUT_OFF, WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../../../runtime/server/api/etcd/watch/work-turns.ts';
 import type { CallMemory } from '../../../../runtime/server/http2/call-memory.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
-import { answerTo, del, key, put } from '../../store/kv-driver.ts';
+import { wholeOf, writeAll } from '../../contracts/snapshot-pieces.ts';
+import { answerTo, compact, del, key, put } from '../../store/kv-driver.ts';
 
 const everything = { prevKv: false, withoutPuts: false, withoutDeletions: false };
 
@@ -167,53 +170,130 @@ it('a batch has the responses of all ready watchers, which share their events', 
   expect(results[0]?.events).toHaveLength(1);
 });
 
-/** Streams that watch the 20,000 keys from `a` on, and a last one that watches `b`. */
-async function beforeLargeDeletion(count: number, memory?: CallMemory) {
-  const machine = new KeyValueMachine();
-  for (let at = 0; at < 20_000; at++) answerTo(machine, put(`a${at}`));
-  const turns = new WorkTurns();
-  const open = async (from: string, to: string) => {
-    const stream = new WatchStream({ watchers: machine.watchers, turns, fragmentBytes: 500_000, memory });
-    const range = { key: key(from), rangeEnd: key(to), ...everything };
-    stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments: true, wantsProgress: false });
-    await stream.next();
-    return stream;
-  };
-  const streams = await Promise.all(Array.from({ length: count }, () => open('a', 'b')));
-  const deleteAll = () => answerTo(machine, del('a', { rangeEnd: key('b') }));
-  return { machine, turns, streams, other: await open('b', ''), deleteAll };
-}
+describe('the deletion of 20,000 keys', () => {
+  const KEYS = 20_000;
+  const DELETED_AT = KEYS + 2;
 
-it('streams read a large revision one after the other, and other streams do not wait for them', async () => {
-  const { machine, turns, streams, other, deleteAll } = await beforeLargeDeletion(4);
-  const refill = vi.spyOn(turns.meter, 'refill');
-  const slicesUntilEvents = (stream: WatchStream) => stream.next().then(() => refill.mock.calls.length);
+  async function watched({ allowsFragments = false, prevKv = true, sizeOf = protobufFormat.sizeOf } = {}) {
+    const machine = new KeyValueMachine();
+    for (let at = 0; at < KEYS; at++) answerTo(machine, put(`a${at}`, 'value'));
+    const memory = { hasRoom: true, charge() {}, defersEvents: () => false, holdEvents: vi.fn() };
+    const turns = new WorkTurns();
+    const open = async (from: string, to: string) => {
+      const options = { watchers: machine.watchers, turns, fragmentBytes: 500_000, sizeOf };
+      const stream = new WatchStream({ ...options, memory: memory as Partial<CallMemory> as CallMemory });
+      const range = { key: key(from), rangeEnd: key(to), ...everything, prevKv, inOperationOrder: true };
+      stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments, wantsProgress: false });
+      await stream.next();
+      return stream;
+    };
+    const [stream, other] = [await open('a', 'b'), await open('b', '')];
+    answerTo(machine, del('a', { rangeEnd: key('b') }));
+    return { machine, stream, other, memory };
+  }
 
-  deleteAll();
-  answerTo(machine, put('b'));
-  const [ofOther, ...slices] = await Promise.all([other, ...streams].map(slicesUntilEvents));
+  async function restOf(stream: WatchStream): Promise<WatchResult[]> {
+    const results: WatchResult[] = [];
+    do results.push(await stream.next());
+    while (results.at(-1)?.piece?.isLast === false || results.at(-1)?.isFragment === true);
+    return results;
+  }
 
-  expect(Math.min(...slices) / Math.max(...slices)).toBeLessThan(0.5);
-  expect(ofOther).toBeLessThan(Math.max(...slices) / 2);
-});
+  const eventsOf = (results: readonly WatchResult[]) => results.flatMap(({ events }) => events);
 
-it('a revision is charged until its last fragment is taken, and its fragments do not wait for memory', async () => {
-  let heldBytes = 0;
-  const memory: Partial<CallMemory> = {
-    charge: () => {},
-    holdEvents: (bytes) => {
-      heldBytes = bytes;
+  it.each([false, true])('is held and charged a piece at a time (fragments: %s)', async (allowsFragments) => {
+    const { stream, memory } = await watched({ allowsFragments });
+
+    const results = await restOf(stream);
+    void stream.nextBatch();
+
+    expect(new Set(eventsOf(results).map(({ previous }) => previous?.key)).size).toBe(KEYS);
+    expect(Math.max(...results.map(({ events }) => events.length))).toBeLessThanOrEqual(501);
+    const charges = memory.holdEvents.mock.calls.flat();
+    expect([charges.filter((bytes) => bytes > 0).length, charges.at(-1)]).toEqual([results.length, 0]);
+  });
+
+  it('does not delay another stream', async () => {
+    const { machine, stream, other } = await watched();
+    answerTo(machine, put('b'));
+
+    const first = await Promise.race([stream.next(), other.next()]);
+
+    expect(first.events).toMatchObject([{ pair: { key: 'b' } }]);
+  });
+
+  it('is completed before its watch is canceled', async () => {
+    const { stream } = await watched();
+    const first = await stream.next();
+
+    stream.cancel(0n);
+
+    expect(eventsOf([first, ...(await restOf(stream))])).toHaveLength(KEYS);
+    expect(await stream.next()).toMatchObject({ isCanceled: true });
+  });
+
+  it('cancels its watch if it does not fit into a message', async () => {
+    const { stream } = await watched({ sizeOf: (events) => events.length * 1e6 });
+
+    expect((await stream.next()).cancelReason).toContain('exceed 4 GiB');
+  });
+
+  it.each([{ prevKv: false }, { allowsFragments: true }])(
+    'outlasts its compaction with %j',
+    async (options) => {
+      const { machine, stream } = await watched(options);
+      const first = await stream.next();
+
+      answerTo(machine, compact(DELETED_AT));
+
+      expect(eventsOf([first, ...(await restOf(stream))])).toHaveLength(KEYS);
     },
-    defersEvents: () => heldBytes > 0,
-  };
-  const { streams, deleteAll } = await beforeLargeDeletion(1, memory as CallMemory);
-  const stream = streams[0] as WatchStream;
-  const heldMegabytes: number[] = [];
+  );
 
-  deleteAll();
-  for (let isFragment = true; isFragment; heldMegabytes.push(Math.round(heldBytes / 1e6)))
-    ({ isFragment } = await stream.next());
-  void stream.next();
+  it('holds back a compaction while it is sent, but not for longer than the limit', async () => {
+    const { machine, stream } = await watched();
+    const clock = new VirtualClock();
+    machine.watchers.clock = clock;
+    await stream.next();
 
-  expect([heldMegabytes, heldBytes]).toEqual([[7, 7, 7], 0]);
+    for (const request of [put('b'), compact(DELETED_AT + 1)]) answerTo(machine, request);
+
+    expect((await stream.next()).events[0]?.previous).toBeDefined();
+    clock.advance(2000);
+    expect(answerTo(machine, { kind: 'size' })).toMatchObject({ isSwept: true });
+  });
+
+  it.each<[string, (machine: KeyValueMachine, stream: WatchStream) => unknown]>([
+    ['a compaction frees the previous values', (machine) => answerTo(machine, compact(DELETED_AT))],
+    [
+      'a later revision is compacted',
+      (machine) => [put('b'), compact(DELETED_AT + 1)].map((each) => answerTo(machine, each)),
+    ],
+    [
+      'a snapshot replaces the store',
+      (machine) => writeAll(machine.restore(), [wholeOf(machine.snapshot())]),
+    ],
+    ['the stream fails', (_, stream) => stream.fail(new Error('stopped'))],
+  ])('is cut off, and never completed, if %s', async (_, interfere) => {
+    const { machine, stream } = await watched();
+    await stream.next();
+
+    interfere(machine, stream);
+
+    await expect(restOf(stream)).rejects.toBe(CUT_OFF);
+  });
+
+  it.each([
+    ['cancels only its watch if a later revision is', DELETED_AT + 1, { isCanceled: true }],
+    ['starts over if it is', DELETED_AT, { piece: { isLast: true } }],
+  ])('%s compacted while it is measured', async (_, revision, last) => {
+    const sizeOf = vi.fn(protobufFormat.sizeOf);
+    const { machine, stream } = await watched({ sizeOf });
+    const results = restOf(stream);
+    while (sizeOf.mock.calls.length === 0) await turn();
+
+    for (const request of [put('b'), compact(revision)]) answerTo(machine, request);
+
+    expect((await results).at(-1)).toMatchObject(last);
+  });
 });

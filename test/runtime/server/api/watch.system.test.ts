@@ -1,8 +1,11 @@
 /** The Watch service over gRPC, gRPC-web and the JSON gateway. */
-import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
+import { connect } from 'node:net';
 import { createClient } from '@connectrpc/connect';
-import { createGrpcTransport, createGrpcWebTransport } from '@connectrpc/connect-node';
+import {
+  createConnectTransport,
+  createGrpcTransport,
+  createGrpcWebTransport,
+} from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { NoLeaderError } from '../../../../runtime/base/errors.ts';
 import { Election } from '../../../../runtime/server/api/protocol/election_pb.ts';
@@ -23,6 +26,7 @@ const apply = async (...commands: KvCommand[]) => {
 beforeEach(async () => {
   served = await serve();
 });
+const manyKeys = Array.from({ length: 2000 }, (_, at) => `k${1000 + at}`);
 const watch = (...creates: Create[]) => openWatch(served.url, creates);
 
 /** The first results of a gateway stream. */
@@ -372,35 +376,47 @@ describe('a stream', () => {
     await eventually('all watchers are closed', () => served.node.watchers.count === 0);
   });
 
-  it('also works over gRPC-web', async () => {
-    await apply(put('a', '1'));
-    const client = createClient(Watch, createGrpcWebTransport({ baseUrl: served.url, httpVersion: '2' }));
+  it.each([
+    ['gRPC-web', createGrpcWebTransport, true],
+    ['gRPC with JSON', createGrpcTransport, false],
+    ['Connect with JSON', createConnectTransport, false],
+  ])('also works over %s, with small and large revisions', async (_, createTransport, useBinaryFormat) => {
+    await apply(...manyKeys.map((name) => put(name)), del('k', { rangeEnd: key('l') }));
+    const client = createClient(
+      Watch,
+      createTransport({ baseUrl: served.url, httpVersion: '2', useBinaryFormat }),
+    );
     async function* requests() {
-      yield {
-        requestUnion: { case: 'createRequest', value: { key: Buffer.from('a'), startRevision: 1n } },
-      } as never;
+      const value = { key: Buffer.from('k'), rangeEnd: Buffer.from('l'), startRevision: 2001n };
+      yield { requestUnion: { case: 'createRequest', value } } as never;
     }
     const responses = client.watch(requests())[Symbol.asyncIterator]();
 
     expect((await responses.next()).value).toMatchObject({ created: true });
-    expect((await responses.next()).value).toMatchObject({ events: [{ kv: { modRevision: 2n } }] });
+    expect((await responses.next()).value).toMatchObject({ events: [{ kv: { modRevision: 2001n } }] });
+    expect((await responses.next()).value.events).toHaveLength(2000);
     await responses.return?.();
   });
 });
 
 describe('through the JSON gateway', () => {
   it('each response arrives in a single HTTP chunk, because some clients parse chunk by chunk', async () => {
-    await apply(put('a', '1'));
-    const call = request(`${served.url}/v3/watch`, { method: 'POST' });
-    call.end(JSON.stringify({ create_request: { key: base64('a'), start_revision: '2' } }));
-    const [answer] = (await once(call, 'response')) as [IncomingMessage];
+    await apply(...manyKeys.map((name) => put(name)), del('k', { rangeEnd: key('l') }));
+    const { port } = new URL(served.url);
+    const range = { key: base64('k'), range_end: base64('l'), start_revision: '2001' };
+    const body = JSON.stringify({ create_request: range });
+    const socket = connect(Number(port), '127.0.0.1');
+    socket.write(`POST /v3/watch HTTP/1.1\r\nhost: a\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
 
-    const results: unknown[] = [];
-    answer.on('data', (piece: Buffer) => results.push(JSON.parse(`${piece}`).result));
-    await eventually('both responses have arrived', () => results.length === 2);
-    call.destroy();
+    let text = '';
+    for await (const bytes of socket) {
+      text += bytes;
+      if (text.split('\n\r\n').length > 4) break;
+    }
 
-    expect(results).toMatchObject([{ created: true }, { events: [{ kv: { key: base64('a') } }] }]);
+    // Lines with the size of a chunk alternate with its content.
+    const chunks = text.split('\r\n').filter((line) => line.includes('"'));
+    expect(chunks.map((chunk) => JSON.parse(chunk).result.events?.length)).toEqual([undefined, 1, 2000]);
   });
 
   it.each(['v3', 'v3beta', 'v3alpha'])('/%s/watch sends a line for each response', async (prefix) => {
@@ -433,13 +449,12 @@ it('a put is acknowledged while a client does not read its events', async () => 
 });
 
 it('a revision with thousands of events arrives in one response, also as JSON', async () => {
-  const names = Array.from({ length: 2000 }, (_, at) => `k${1000 + at}`);
-  await apply(...names.map((name) => put(name, name)), del('k', { rangeEnd: key('l'), prevKv: false }));
+  await apply(...manyKeys.map((name) => put(name, name)), del('k', { rangeEnd: key('l'), prevKv: false }));
   const stream = watch({ key: 'k', rangeEnd: 'l', startRevision: 2002n, prevKv: true });
   await stream.next();
   const { events } = await stream.next();
 
-  expect(events.map(shownEvent)).toEqual(names.map((name) => `delete ${name} @2002 after ${name}`));
+  expect(events.map(shownEvent)).toEqual(manyKeys.map((name) => `delete ${name} @2002 after ${name}`));
   const create = { create_request: { key: base64('k'), range_end: base64('l'), start_revision: '2002' } };
   const lines = await gatewayLines('/v3/watch', create, 2);
   expect(lines[1].events).toHaveLength(2000);

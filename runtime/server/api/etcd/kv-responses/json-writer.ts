@@ -25,7 +25,7 @@ export class JsonWriter implements ResultSink {
 
   constructor(header: HeaderWriter, names: JsonNames, output: ChunkBuffer) {
     this.#header = header;
-    this.#nameOf = names === 'protobuf' ? (name) => name : camelCase;
+    this.#nameOf = nameWriter(names);
     this.#output = output;
   }
 
@@ -95,6 +95,9 @@ export class JsonWriter implements ResultSink {
     return `,"${name}":"${Buffer.from(source.buffer, source.byteOffset + start, end - start).toString('base64')}"`;
   }
 }
+
+/** Returns a function that converts the protobuf name of a field. */
+export const nameWriter = (names: JsonNames) => (names === 'protobuf' ? (name: string) => name : camelCase);
 
 const camelCased = new Map<string, string>();
 

@@ -1,6 +1,7 @@
 /** A watch response, independent of its encoding. */
 import { Code, type ConnectError } from '@connectrpc/connect';
 import type { KeyEvent } from '../../../../store/watch/change-reader.ts';
+import type { HeaderWriter } from '../kv-responses/protobuf-fields.ts';
 
 export interface WatchResult {
   readonly watchId: bigint;
@@ -14,6 +15,23 @@ export interface WatchResult {
   /** True if more events of the same revision follow in the next response. */
   readonly isFragment: boolean;
   readonly events: readonly KeyEvent[];
+  /** Present if `events` are only a piece of the response's events. A piece is never empty. */
+  readonly piece: Piece | undefined;
+}
+
+interface Piece {
+  readonly isFirst: boolean;
+  readonly isLast: boolean;
+  /** The sum of {@link WatchFormat.sizeOf} over all pieces, or 0 if the format has none. */
+  readonly allEventBytes: number;
+}
+
+/** An encoding of watch responses. */
+export interface WatchFormat {
+  /** The size of encoded events. Absent if a response does not begin with its length. */
+  readonly sizeOf?: (events: readonly KeyEvent[]) => number;
+  /** Returns the chunks to write, which refer to no event. */
+  encode(batch: WatchBatch, header: HeaderWriter): Buffer[];
 }
 
 /** Consecutive responses of a stream. */
@@ -40,6 +58,7 @@ export function watchResult(
     compactRevision: more.compactRevision ?? 0,
     cancelReason: more.cancelReason ?? '',
     events: more.events ?? [],
+    piece: more.piece,
   };
 }
 

@@ -1,22 +1,19 @@
-/** etcd's Watch service, independent of the transport. The transport pulls responses one at a time. */
+/** etcd's Watch service, independent of the transport. It sends responses as fast as the client reads. */
 
-import { setImmediate as turn } from 'node:timers/promises';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { backgroundClock } from '../../../../node/system/system-clock.ts';
 import { MAX_TIMER_MS } from '../../../../raft/option-ranges.ts';
 import type { WatchedRange } from '../../../../store/watch/change-reader.ts';
 import type { Watchers } from '../../../../store/watch/watchers.ts';
-import type { WatchCreateRequest, WatchRequest } from '../../protocol/rpc_pb.ts';
+import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../protocol/rpc_pb.ts';
 import { READ_LOCALLY } from '../auth/method-rules.ts';
 import type { BackendClient, Call } from '../backend-client.ts';
 import { connectErrorOf, etcdError, isTemporary } from '../etcd-errors.ts';
-import { CHUNKS_PER_TURN } from '../kv-responses/chunk-buffer.ts';
 import type { OpenStreams } from '../open-streams.ts';
 import { pause } from '../pause.ts';
-import { watchResponseChunks } from './watch-protobuf.ts';
-import { cancelReasonOf, type WatchResult } from './watch-result.ts';
-import { FINISHED, WatchStream } from './watch-stream.ts';
-import { type ResultWithHeader, watchOptionsOf } from './watch-translation.ts';
+import { cancelReasonOf, type WatchBatch, type WatchFormat, type WatchResult } from './watch-result.ts';
+import { CUT_OFF, FINISHED, WatchStream } from './watch-stream.ts';
+import { watchOptionsOf, watchResponse } from './watch-translation.ts';
 import { WorkTurns } from './work-turns.ts';
 
 /** As in etcd. */
@@ -41,7 +38,14 @@ export interface WatchServiceOptions {
 /** Without a signal, which is costly to create, the transport must end the stream itself. */
 type WatchCall = Omit<Call, 'signal'> & Partial<Pick<Call, 'signal'>>;
 
-type Write = (chunk: Buffer) => Promise<unknown>;
+/** Where the responses of a stream go. */
+export interface WatchOutput {
+  readonly format: WatchFormat;
+  /** Resolves when the client is ready for more, or has gone. */
+  write(chunk: Buffer): Promise<unknown>;
+  /** Aborts the call in a way after which clients resume. */
+  reset(): void;
+}
 
 export class WatchService {
   readonly #backend: BackendClient;
@@ -63,43 +67,53 @@ export class WatchService {
   }
 
   /**
-   * Yields responses until the client disconnects, or has ended its requests and has no watch left. Requests
+   * Sends responses until the client disconnects, or has ended its requests and has no watch left. Requests
    * are read only as fast as the client consumes responses. Rejects with a ConnectError.
    */
-  watch(requests: AsyncIterable<WatchRequest>, call: Call): AsyncGenerator<ResultWithHeader> {
-    return this.#serve(requests, call, async (stream) => this.#withHeader(await stream.next()));
-  }
-
-  /**
-   * Like {@link watch}, for protobuf streams. Yields only the first response, with which the transport starts
-   * its stream. The others are encoded here and passed to `write`, which applies backpressure.
-   */
-  watchEncoded(
-    requests: AsyncIterable<WatchRequest>,
-    call: Call,
-    write: Write,
-  ): AsyncGenerator<ResultWithHeader> {
-    let hasBegun = false;
-    return this.#serve(requests, call, async (stream) => {
-      if (hasBegun) await this.#sendAll(stream, write);
-      hasBegun = true;
-      return this.#withHeader(await stream.next());
+  async watch(requests: AsyncIterable<WatchRequest>, call: Call, output: WatchOutput): Promise<void> {
+    const stream = this.#open(call, output.format);
+    const close = this.#failOnAbort(stream, call.signal);
+    void this.#receive(requests, stream, call);
+    await this.#sendAll(stream, call, output).catch((thrown: unknown) => {
+      close();
+      throwFinalError(thrown, call);
     });
   }
 
+  /** Like {@link watch}, but yields the first response, with which the Connect library starts its stream. */
+  async *watchAfterFirst(
+    requests: AsyncIterable<WatchRequest>,
+    call: Call,
+    output: WatchOutput,
+  ): AsyncGenerator<WatchResponse> {
+    const stream = this.#open(call, output.format);
+    const close = this.#failOnAbort(stream, call.signal);
+    void this.#receive(requests, stream, call);
+    try {
+      // It is the response to a request, so it has no events.
+      const first = await stream.next();
+      yield watchResponse(first, this.#backend.header(first.revision));
+      await this.#sendAll(stream, call, output);
+    } catch (thrown) {
+      throwFinalError(thrown, call);
+    } finally {
+      close();
+    }
+  }
+
   /**
-   * Like {@link watchEncoded}, but passes all responses to `write`, and the final error, if any, to `onEnd`.
-   * Returns a function to call when the client has gone.
+   * Like {@link watch}, but passes the final error, if any, to `onEnd`. Returns a function to call when the
+   * client has gone.
    */
   watchDirectly(
     requests: AsyncIterable<WatchRequest>,
     call: WatchCall,
-    write: Write,
+    output: WatchOutput,
     onEnd: (error: ConnectError | undefined) => void,
   ): () => void {
-    const stream = this.#open(call);
+    const stream = this.#open(call, output.format);
     void this.#receive(requests, stream, call);
-    this.#sendAll(stream, write).catch((thrown: unknown) => {
+    this.#sendAll(stream, call, output).catch((thrown: unknown) => {
       this.#close(stream);
       onEnd(finalError(thrown, call));
     });
@@ -107,30 +121,16 @@ export class WatchService {
   }
 
   /** Rejects when the stream ends. */
-  async #sendAll(stream: WatchStream, write: Write): Promise<never> {
-    for (;;) {
-      let count = 0;
-      for (const chunk of watchResponseChunks(await stream.nextBatch(), this.#backend.headerWriter())) {
-        // One revision can have any number of events.
-        if (count > 0 && count % CHUNKS_PER_TURN === 0) await turn();
-        count += 1;
-        await write(chunk);
-      }
-    }
-  }
-
-  async *#serve(
-    requests: AsyncIterable<WatchRequest>,
-    call: Call,
-    next: (stream: WatchStream) => Promise<ResultWithHeader>,
-  ): AsyncGenerator<ResultWithHeader> {
-    const stream = this.#open(call);
-    void this.#receive(requests, stream, call);
+  async #sendAll(stream: WatchStream, call: WatchCall, output: WatchOutput): Promise<never> {
+    // A suspended function keeps the values of its variables. So none has the events while their chunks wait
+    // for the client, or the chunks while the stream is idle.
+    const send = (batch: WatchBatch) =>
+      writeAll(output.format.encode(batch, this.#backend.headerWriter()), call, output);
     try {
-      yield* this.#results(stream, call.signal, next);
+      for (;;) await stream.nextBatch().then(send);
     } catch (thrown) {
-      const error = finalError(thrown, call);
-      if (error !== undefined) throw error;
+      if (thrown === CUT_OFF) output.reset();
+      throw thrown;
     }
   }
 
@@ -146,24 +146,23 @@ export class WatchService {
     const stream = this.#open({ signal, client });
     for (const range of ranges)
       stream.watch({ range, startRevision, watchId: 0n, allowsFragments: false, wantsProgress: false });
-    yield* this.#results(stream, signal, () => stream.next());
+    const close = this.#failOnAbort(stream, signal);
+    try {
+      for (;;) yield await stream.next();
+    } finally {
+      close();
+    }
   }
 
-  /** Yields the stream's responses until `signal` aborts or the stream fails, then closes the stream. */
-  async *#results<Result>(
-    stream: WatchStream,
-    signal: AbortSignal,
-    next: (stream: WatchStream) => Promise<Result>,
-  ): AsyncGenerator<Result> {
+  /** Returns a function that closes the stream, and stops listening. */
+  #failOnAbort(stream: WatchStream, signal: AbortSignal): () => void {
     const end = () => stream.fail(connectErrorOf(signal.reason));
     signal.addEventListener('abort', end, { once: true });
     if (signal.aborted) end();
-    try {
-      for (;;) yield await next(stream);
-    } finally {
+    return () => {
       signal.removeEventListener('abort', end);
       this.#close(stream);
-    }
+    };
   }
 
   /** Ends all streams, so that their clients fail over to another server. */
@@ -239,7 +238,7 @@ export class WatchService {
     }
   }
 
-  #open(call: WatchCall): WatchStream {
+  #open(call: WatchCall, format?: WatchFormat): WatchStream {
     const { client } = call;
     const { gate } = this.#backend;
     const stream = new WatchStream({
@@ -247,6 +246,7 @@ export class WatchService {
       turns: this.#turns,
       memory: call.memory,
       fragmentBytes: this.#options.maxRequestBytes,
+      sizeOf: format?.sizeOf,
       access: { basis: () => gate.basis, authorize: (range) => gate.authorize(client, READ_LOCALLY, range) },
     });
     this.#streams.set(stream, undefined);
@@ -269,15 +269,27 @@ export class WatchService {
     const intervalMs = Math.min(MAX_TIMER_MS, watchProgressMs * jitter);
     this.#streams.set(stream, setInterval(() => stream.reportProgress(), intervalMs).unref());
   }
+}
 
-  #withHeader(answer: WatchResult): ResultWithHeader {
-    return { answer, header: this.#backend.header(answer.revision) };
-  }
+async function writeAll(
+  chunks: readonly Buffer[],
+  { memory }: WatchCall,
+  output: WatchOutput,
+): Promise<void> {
+  // The stream has charged an estimate.
+  memory?.holdEvents(chunks.reduce((bytes, { length }) => bytes + length, 0));
+  for (const chunk of chunks) await output.write(chunk);
+}
+
+function throwFinalError(thrown: unknown, call: WatchCall): void {
+  const error = finalError(thrown, call);
+  if (error !== undefined) throw error;
 }
 
 /** What the client is told about a stream that has ended with `thrown`. */
 function finalError(thrown: unknown, call: WatchCall): ConnectError | undefined {
   if (thrown === FINISHED) return undefined;
+  if (thrown === CUT_OFF) return new ConnectError('the response was cut off', Code.Internal);
   const error = connectErrorOf(thrown);
   // The Go client abandons its watches on Unauthenticated. On Unavailable, it reauthenticates and resumes.
   return needsNewToken(error, call) ? new ConnectError(error.rawMessage, Code.Unavailable) : error;

@@ -3,20 +3,28 @@
 import { create, type DescMessage, type DescMethod, type MessageShape } from '@bufbuild/protobuf';
 import type { Call } from '../../etcd/backend-client.ts';
 import type { Services } from '../../etcd/services/services.ts';
+import { gatewayFormat } from '../../etcd/watch/watch-json.ts';
+import type { WatchOutput } from '../../etcd/watch/watch-service.ts';
 import { Election } from '../../protocol/election_pb.ts';
 import { Lease } from '../../protocol/lease_pb.ts';
 import { Maintenance, WatchRequestSchema } from '../../protocol/rpc_pb.ts';
+import { type CallResponse, memoryOf, resetCall } from '../call.ts';
+import { writeChunk } from '../write-chunk.ts';
 import { jsonWriter } from './gateway-calls.ts';
 import { requestsIn } from './json-sequence.ts';
-import { watchResponseJson } from './watch-json.ts';
 
-/** Takes the JSON objects of a request body. Yields ASCII JSON lines, each in one or more chunks. */
-export type JsonStream = (objects: AsyncIterable<string>, call: Call) => AsyncIterable<string>;
+/** Takes the JSON objects of a request body, and writes JSON lines. Rejects with the error that ends them. */
+export type JsonStream = (
+  objects: AsyncIterable<string>,
+  call: Call,
+  response: CallResponse,
+) => Promise<void>;
 
 /**
  * Shorter lines are sent as one chunk, because clients such as python3-etcd3gw parse each chunk on its own.
  */
 const LARGE_LINE = 1024 * 1024;
+const LINE_FEED = 0x0a;
 
 /** Returns the streaming calls, keyed by the path after `/v3/`. */
 export function gatewayStreams(services: Services): ReadonlyMap<string, JsonStream> {
@@ -37,7 +45,11 @@ export function gatewayStreams(services: Services): ReadonlyMap<string, JsonStre
         yield* election.observe(await firstOf(observe.input, requests), call);
       }),
     ],
-    ['watch', (objects, call) => watchLines(watch.watch(requestsIn(WatchRequestSchema, objects), call))],
+    [
+      'watch',
+      (objects, call, response) =>
+        watch.watch(requestsIn(WatchRequestSchema, objects), call, new WatchLines(response)),
+    ],
     ['lease/keepalive', keepAlive],
     ['kv/lease/keepalive', keepAlive],
   ]);
@@ -51,9 +63,9 @@ function jsonStream<Request extends DescMessage, Response extends DescMessage>(
   ) => AsyncIterable<MessageShape<Response>>,
 ): JsonStream {
   const write = jsonWriter(output);
-  return async function* (objects, call) {
-    for await (const response of method(requestsIn(input, objects), call))
-      yield `{"result":${write(response)}}\n`;
+  return async (objects, call, response) => {
+    for await (const result of method(requestsIn(input, objects), call))
+      if (!(await writeLine(response, Buffer.from(`{"result":${write(result)}}\n`, 'latin1')))) return;
   };
 }
 
@@ -65,15 +77,39 @@ async function firstOf<Request extends DescMessage>(
   return create(schema);
 }
 
-async function* watchLines(responses: ReturnType<Services['watch']['watch']>): AsyncGenerator<string> {
-  for await (const headed of responses) {
-    let chunk = '{"result":';
-    for await (const fragment of watchResponseJson(headed)) {
-      chunk += fragment;
-      if (chunk.length < LARGE_LINE) continue;
-      yield chunk;
-      chunk = '';
-    }
-    yield `${chunk}}\n`;
+/** The header waits for the first line, so that an error before it gets its HTTP status. */
+function writeLine(response: CallResponse, chunk: Buffer): Promise<boolean> {
+  if (!response.headersSent) response.writeHead(200, { 'content-type': 'application/json' });
+  return writeChunk(response, chunk);
+}
+
+class WatchLines implements WatchOutput {
+  readonly format = gatewayFormat;
+  readonly #response: CallResponse;
+  /** The first pieces of a line that may still fit into one chunk. Null in the rest of a longer line. */
+  #start: Buffer[] | null = [];
+
+  constructor(response: CallResponse) {
+    this.#response = response;
+  }
+
+  async write(piece: Buffer): Promise<unknown> {
+    const response = this.#response;
+    const start = this.#start;
+    const endsLine = piece.at(-1) === LINE_FEED;
+    if (endsLine) this.#start = [];
+    // HTTP/2 has no chunks.
+    if (start === null || (endsLine && start.length === 0) || 'stream' in response)
+      return writeLine(response, piece);
+    start.push(piece);
+    const bytes = start.reduce((sum, { length }) => sum + length, 0);
+    if (!endsLine && bytes < LARGE_LINE) return;
+    if (!endsLine) this.#start = null;
+    memoryOf(response)?.holdEvents(bytes);
+    return writeLine(response, Buffer.concat(start));
+  }
+
+  reset(): void {
+    resetCall(this.#response);
   }
 }

@@ -65,7 +65,7 @@ export class JsonGateway {
       if (stream !== undefined) {
         allowPauses(request);
         const objects = objectsIn(request, this.#maxBodyBytes);
-        await sendLines(response, stream(objects, { signal, client, requiresLeader, memory }));
+        await endAfter(response, stream(objects, { signal, client, requiresLeader, memory }, response));
         return void request.resume();
       }
       const body = await readBody(request, this.#maxBodyBytes);
@@ -90,12 +90,9 @@ async function sendResponse(response: CallResponse, reply: string | KvResponse):
 }
 
 /** An error after the first line is sent as the last line. */
-async function sendLines(response: CallResponse, lines: AsyncIterable<string>): Promise<void> {
+async function endAfter(response: CallResponse, lines: Promise<void>): Promise<void> {
   try {
-    for await (const line of lines) {
-      if (!response.headersSent) response.writeHead(200, { 'content-type': 'application/json' });
-      if (!(await writeChunk(response, Buffer.from(line, 'latin1')))) return;
-    }
+    await lines;
     response.end();
   } catch (thrown) {
     if (!response.headersSent) throw thrown;

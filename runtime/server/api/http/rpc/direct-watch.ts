@@ -6,9 +6,12 @@
 import { Code, ConnectError } from '@connectrpc/connect';
 import { createMethodSerializationLookup } from '@connectrpc/connect/protocol';
 import { defined } from '../../../../base/assert.ts';
+import { ErrorCode } from '../../../http2/frames.ts';
 import type { ServerStream, StreamReceiver } from '../../../http2/server-stream.ts';
 import { PREFIX_BYTES } from '../../etcd/kv-responses/protobuf-fields.ts';
 import type { Services } from '../../etcd/services/services.ts';
+import { protobufFormat } from '../../etcd/watch/watch-protobuf.ts';
+import type { WatchOutput } from '../../etcd/watch/watch-service.ts';
 import type { CountedMethod } from '../../pages/metrics/call-counters.ts';
 import { Watch, type WatchRequest } from '../../protocol/rpc_pb.ts';
 import { responseHead, trailersOf, unexpectedFormat } from './grpc-format.ts';
@@ -22,7 +25,8 @@ const { parse } = createMethodSerializationLookup(Watch.method.watch, undefined,
 const STREAM_BYTES = 6 * 1024;
 const NOTHING: Buffer = Buffer.alloc(0);
 
-export class DirectWatch implements StreamReceiver {
+export class DirectWatch implements StreamReceiver, WatchOutput {
+  readonly format = protobufFormat;
   readonly #stream: ServerStream;
   readonly #counted: CountedMethod;
   readonly #beganAtMs = performance.now();
@@ -46,7 +50,7 @@ export class DirectWatch implements StreamReceiver {
       this.#status = error?.code ?? 0;
       if (!stream.closed) stream.end(trailersOf(error));
     };
-    this.#stop = watch.watchDirectly(this.#requests(), call, (chunk) => this.#write(chunk), end);
+    this.#stop = watch.watchDirectly(this.#requests(), call, this, end);
   }
 
   onData(chunk: Buffer): void {
@@ -65,6 +69,18 @@ export class DirectWatch implements StreamReceiver {
     this.#stop();
     this.#onArrival?.();
     this.#onSent?.();
+  }
+
+  write(chunk: Buffer): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onSent = resolve;
+      if (this.#stream.closed) resolve();
+      else this.#stream.write(chunk, resolve);
+    });
+  }
+
+  reset(): void {
+    this.#stream.close(ErrorCode.internalError);
   }
 
   async *#requests(): AsyncGenerator<WatchRequest> {
@@ -94,14 +110,6 @@ export class DirectWatch implements StreamReceiver {
   #arrival(): Promise<void> {
     return new Promise((resolve) => {
       this.#onArrival = resolve;
-    });
-  }
-
-  #write(chunk: Buffer): Promise<void> {
-    return new Promise((resolve) => {
-      this.#onSent = resolve;
-      if (this.#stream.closed) resolve();
-      else this.#stream.write(chunk, resolve);
     });
   }
 }

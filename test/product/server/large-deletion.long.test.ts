@@ -1,0 +1,1 @@
+import './large-deletion.system.test.ts';

@@ -252,6 +252,11 @@ export class KeyValueMachine implements StateMachine {
     return this.#state.store.writeCount;
   }
 
+  /** @internal The compacted revision, if a damaged snapshot has lost some of its changes. */
+  get incompleteRevision(): number | undefined {
+    return this.#state.store.incompleteRevision;
+  }
+
   /** The approximate memory of the store. */
   get storeBytes(): number {
     return this.#state.store.bytes;

@@ -10,6 +10,7 @@ import {
   newChangeBlock,
   reorderChanges,
 } from './change-history.ts';
+import { CompactedList, LOST_CHANGES } from './compacted-list.ts';
 import type { KeyRecord } from './key-record.ts';
 import { KEY_BYTES, KeyValueStore, VERSION_BYTES } from './key-value-store.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -83,18 +84,20 @@ export class StoreBuilder {
    * ascending revisions. Returns false if the changes contradict the versions.
    */
   list(revision: number, changes: readonly ListedChange[]): boolean {
-    if (changes.length === 0) return false;
     this.#listed.push(revision);
     if (revision > this.#contents.compactRevision)
-      return reorderChanges(this.#blockOf(revision), revision, changes);
-    const unlisted = new Set(this.#compacted.keys);
+      return changes.length > 0 && reorderChanges(this.#blockOf(revision), revision, changes);
+    const list = new CompactedList(this.#compacted.keys);
+    for (const change of changes) list.add(change);
+    // Releases up to 0.4.0 could omit the start of this list, or all of it. The versions are complete, so
+    // they tell which puts are missing. The deletions are lost.
+    const puts = Array.from(list.unlisted, (key) => ({ key, isDeletion: false }));
+    const completed = list.isComplete ? changes : [LOST_CHANGES, ...puts, ...changes];
     this.#compacted = newChangeBlock(revision, true);
-    for (const { key, isDeletion } of changes) {
-      if (!isDeletion) unlisted.delete(key);
-      // The versions that the compacted revision replaced are not in a snapshot.
+    // The versions that the compacted revision replaced are not in a snapshot.
+    for (const { key, isDeletion } of completed)
       addChange(this.#compacted, { key, older: 0 }, isDeletion ? -revision : revision);
-    }
-    return unlisted.size === 0;
+    return list.isComplete || list.isSuffix;
   }
 
   /** Returns the store. Do not use the builder afterwards. */
@@ -103,12 +106,13 @@ export class StoreBuilder {
     this.#mover?.end();
     const { compactRevision } = this.#contents;
     const blocks = this.#blocks.filter((block) => block !== undefined);
+    const hasWholeList = this.#listed[0] === compactRevision && this.#compacted.keys[0] !== LOST_CHANGES.key;
     return new KeyValueStore({
       ...this.#contents,
       changes: new ChangeHistory(blocks, this.#compacted),
       listed: new ListedRevisions(this.#listed),
       // Only a list has the deletions of the compacted revision. Revision 1 is the empty store and has none.
-      hasCompactedChanges: compactRevision <= 1 || this.#listed[0] === compactRevision,
+      hasCompactedChanges: compactRevision <= 1 || hasWholeList,
     });
   }
 

@@ -23,7 +23,7 @@ export interface StoreContents {
   readonly listed: ListedRevisions;
   /**
    * False if changes of the compacted revision may be missing, because the snapshot did not list that
-   * revision.
+   * revision, or only a part of it.
    */
   readonly hasCompactedChanges: boolean;
   readonly older: OlderVersions;

@@ -24,6 +24,7 @@ import { newSecret } from '../backend/new-secret.ts';
 import { CommandLineError, say } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
 import { hasLibraryData, WITHOUT_LIBRARY_DATA } from './library-data.ts';
+import { lostChangesWarnings } from './lost-changes.ts';
 import { replaceFile } from './replace-file.ts';
 
 const MALFORMED = Buffer.from(encodeResult({ kind: 'refused', refusal: 'malformed' }));
@@ -69,6 +70,7 @@ async function machineFrom(storage: StoredData): Promise<KeyValueMachine> {
   }
   if (hasLibraryData((request) => decodeResult(stateMachine.localStore.query(encodeRequest(request)))))
     say(WITHOUT_LIBRARY_DATA);
+  for (const warning of lostChangesWarnings(machine)) say(warning);
   return machine;
 }
 

@@ -14,6 +14,7 @@ import { CommandLineError } from '../command-line/command-errors.ts';
 import { isBoltFile } from './bolt/bolt-format.ts';
 import { readEtcdDatabase } from './etcd/import-store.ts';
 import { DamagedFileError, FileReader } from './file-reader.ts';
+import { lostChangesWarnings } from './lost-changes.ts';
 import { progressOf } from './progress.ts';
 
 const SECTOR_BYTES = 512;
@@ -35,7 +36,7 @@ export interface SnapshotFile {
 
 export interface SnapshotContents {
   readonly state: MachineState;
-  /** What could not be taken over from etcd, as sentences for the operator. */
+  /** What the file lacks, or what could not be taken over from etcd, as sentences for the operator. */
   readonly warnings: readonly string[];
   readonly fileBytes: number;
   /** The SHA-256 of the snapshot in hexadecimal digits. */
@@ -54,7 +55,7 @@ export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile): Snapsh
     if (!isOwn && !isBoltFile(start)) throw unknownFormat(path);
     if (!hasDigest && !skipsHashCheck) throw incomplete(path, fileBytes);
     // Our sections have checksums, which locate any damage. etcd's pages have none, so its hash comes first.
-    const own = isOwn ? { state: readSections(reader), warnings: [] } : undefined;
+    const own = isOwn ? readSections(reader) : undefined;
     const digest = reader.sha256();
     if (!skipsHashCheck && !digest.equals(new FileReader(file, fileBytes).read(reader.end, DIGEST_BYTES)))
       throw new DamagedFileError('its SHA-256 does not match the one at its end');
@@ -70,7 +71,7 @@ export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile): Snapsh
 }
 
 /** Reads everything except the zeros at the end. No section is empty, so a length of zero marks the end. */
-function readSections(reader: FileReader): MachineState {
+function readSections(reader: FileReader): Pick<SnapshotContents, 'state' | 'warnings'> {
   const restored: MachineState[] = [];
   const sink = new KeyValueRestoration(zlibChecksum, (state) => restored.push(state));
   const progress = progressOf('Reading the snapshot', reader.end);
@@ -84,7 +85,8 @@ function readSections(reader: FileReader): MachineState {
     position += section.length;
   }
   sink.finish();
-  return defined(restored[0]);
+  const state = defined(restored[0]);
+  return { state, warnings: lostChangesWarnings(state.store) };
 }
 
 function openedFile(path: string): number {

@@ -6,6 +6,8 @@ import type { KeyValueStore } from '../../store/key-value-store.ts';
 import type { HashResult } from '../../store/results.ts';
 import { hashPage } from '../../store/store-hash.ts';
 import { WorkMeter } from '../../store/work-meter.ts';
+import { say } from '../command-line/command-errors.ts';
+import { lostChangesWarnings } from './lost-changes.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
 /** The fields are named as in etcdctl's JSON output. */
@@ -24,6 +26,7 @@ export type StatusForm = 'simple' | 'table' | 'json' | 'fields';
 export function snapshotStatus(path: string, skipsHashCheck = false): SnapshotStatus {
   const { state, fileBytes } = readSnapshotFile({ path, skipsHashCheck });
   const { store } = state;
+  for (const warning of lostChangesWarnings(store)) say(warning);
   const zero = '\0' as ByteString;
   return {
     hash: hashOf(store),

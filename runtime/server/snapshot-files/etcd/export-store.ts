@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { defined } from '../../../base/assert.ts';
 import { type ByteString, bytesOf } from '../../../store/byte-string.ts';
+import { LOST_CHANGES } from '../../../store/compacted-list.ts';
 import type { KeyVersion } from '../../../store/key-record.ts';
 import type { KeyValueStore } from '../../../store/key-value-store.ts';
 import type { LeaseTable } from '../../../store/lease-table.ts';
@@ -112,6 +113,7 @@ function* changesOf(store: KeyValueStore): Generator<Change> {
     changes.advance()
   ) {
     const { revision, key, isDeletion } = changes;
+    if (key === LOST_CHANGES.key) continue;
     const version = isDeletion ? undefined : store.putAt(key, revision);
     // A put is gone if the compacted revision has also deleted its key.
     if (isDeletion || version !== undefined)

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import type { LogEntry, LogIndex, LogPosition, NodeId, Term } from '../../../generated/vocabulary.ts';
-import { DamagedSnapshotError } from '../../base/errors.ts';
+import { DamagedSnapshotError, describeDamage } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { NodeMachine } from '../../member/node-machine.ts';
 import { zlibChecksum } from '../../node/base/zlib-checksum.ts';
@@ -120,11 +120,14 @@ function explainFailure(thrown: unknown, dataDir: string): unknown {
     );
   }
   if (thrown instanceof DamagedSnapshotError) {
-    return new CommandLineError(
-      `Cannot save the data in ${dataDir}: its snapshot is not from the key-value store. The data of a ` +
-        'program that uses the library can only be read by that program.',
-      { cause: thrown },
-    );
+    // Another state machine's snapshot has another start, or is shorter than the store's preface.
+    const reason = /RAFTKV|preface/.test(thrown.expected)
+      ? 'is not from the key-value store. The data of a program that uses the library can only be read by ' +
+        'that program'
+      : `is damaged: ${describeDamage(thrown)}. Use the directory of another server, or a backup`;
+    return new CommandLineError(`Cannot save the data in ${dataDir}: its snapshot ${reason}.`, {
+      cause: thrown,
+    });
   }
   if (codeOf(thrown) === 'EACCES') {
     return new CommandLineError(

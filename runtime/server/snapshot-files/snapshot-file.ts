@@ -5,7 +5,7 @@
  */
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { defined } from '../../base/assert.ts';
-import { DamagedSnapshotError } from '../../base/errors.ts';
+import { DamagedSnapshotError, describeDamage } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { zlibChecksum } from '../../node/base/zlib-checksum.ts';
 import type { MachineState } from '../../store/machine-state.ts';
@@ -61,7 +61,7 @@ export function readSnapshotFile({ path, skipsHashCheck }: SnapshotFile): Snapsh
       throw new DamagedFileError('its SHA-256 does not match the one at its end');
     return { ...(own ?? readEtcdDatabase(reader)), fileBytes, digest: digest.toString('hex') };
   } catch (thrown) {
-    if (thrown instanceof DamagedSnapshotError) throw damaged(path, damageOf(thrown), thrown);
+    if (thrown instanceof DamagedSnapshotError) throw damaged(path, describeDamage(thrown), thrown);
     if (thrown instanceof DamagedFileError) throw damaged(path, thrown.message, thrown);
     // Anything but a system error is a refusal or a bug.
     throw /^E[A-Z]+$/.test(codeOf(thrown)) ? unreadable(path, thrown) : thrown;
@@ -117,11 +117,6 @@ function damaged(path: string, reason: string, cause?: unknown): CommandLineErro
     `Cannot use ${path}: the file is damaged: ${reason}. Use another copy, or save the snapshot again.`,
     { cause },
   );
-}
-
-/** Extracts the description of the damage. The rest of the message is advice for a running server. */
-function damageOf({ message }: DamagedSnapshotError): string {
-  return /at byte \d+.*?(?=\. The state)/.exec(message)?.[0] ?? message;
 }
 
 function unreadable(path: string, cause: unknown): CommandLineError {

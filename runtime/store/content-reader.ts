@@ -62,21 +62,25 @@ export class ContentReader {
     return this.#view.getBigUint64(this.#at - 8, true);
   }
 
-  /** Reads `length` bytes, which must have arrived. Returns a view that is valid until the next `yield`. */
-  view(length: number): Uint8Array {
+  /**
+   * Reads `length` bytes, which must have arrived. Returns a view that is valid until the next `yield`.
+   *
+   * @param isNeeded If false, the bytes are skipped, and the result is empty.
+   */
+  view(length: number, isNeeded = true): Uint8Array {
     this.#at += length;
-    return this.#bytes.subarray(this.#at - length, this.#at);
+    return isNeeded ? this.#bytes.subarray(this.#at - length, this.#at) : EMPTY;
   }
 
   /** Reads any number of bytes. Allocates only for bytes that have arrived, since `length` may be corrupt. */
-  *gather(length: number): Waiting<Uint8Array> {
-    if (this.has(length)) return this.view(length);
+  *gather(length: number, isNeeded = true): Waiting<Uint8Array> {
+    if (this.has(length)) return this.view(length, isNeeded);
     const parts: Uint8Array[] = [];
     for (let left = length; left > 0; ) {
       if (this.isAtEnd) yield* this.wait(1);
-      const slice = this.view(Math.min(left, this.#bytes.length - this.#at)).slice();
-      parts.push(slice);
-      left -= slice.length;
+      const count = Math.min(left, this.#bytes.length - this.#at);
+      parts.push(this.view(count, isNeeded).slice());
+      left -= count;
     }
     return joinBytes(parts);
   }

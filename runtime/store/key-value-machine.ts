@@ -35,6 +35,7 @@ import type { Rejection, TxnResult } from './results.ts';
 import { commandInSlices, queryInSlices, type SlicedRequest } from './sliced-request.ts';
 import { KeyValueRestoration } from './snapshot-sink.ts';
 import { KeyValueSnapshot } from './snapshot-source.ts';
+import { StoreBuilder } from './store-builder.ts';
 import { Watchers } from './watch/watchers.ts';
 
 export { WITH_USERS } from './command-version.ts';
@@ -234,7 +235,8 @@ export class KeyValueMachine implements StateMachine {
       this.#leaseObserver?.onRestored?.();
       this.watchers.restart();
     };
-    return new KeyValueRestoration(this.#checksum, onRestored, this.#files);
+    const disk = this.#files && { files: this.#files, checksum: this.#checksum };
+    return new KeyValueRestoration(this.#checksum, onRestored, (bounds) => new StoreBuilder(bounds, disk));
   }
 
   /** The space quota on this server, in bytes; Infinity if there is none. */

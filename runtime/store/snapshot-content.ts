@@ -2,13 +2,11 @@
 import { DamagedSnapshotError } from '../base/errors.ts';
 import { type ItemReader, readAuth } from './auth/auth-items.ts';
 import { type ByteString, EMPTY_KEY } from './byte-string.ts';
-import type { ListedChange } from './change-history.ts';
 import { ContentReader, type Waiting } from './content-reader.ts';
 import type { LeaseTable } from './lease-table.ts';
 import type { Announced, MachineState } from './machine-state.ts';
-import type { ValueDisk } from './older-value-writer.ts';
 import { ITEM } from './snapshot-format.ts';
-import { StoreBuilder } from './store-builder.ts';
+import type { Builder } from './store-builder.ts';
 import { type Bounds, checkDeletion, checkVersion, NO_VERSION, type Version } from './version-rules.ts';
 
 /** The size of each kind of version item, excluding its value. */
@@ -27,17 +25,14 @@ export class SnapshotContent {
   readonly #announced: Announced = new Map();
   readonly #alarms = new Set<bigint>();
   readonly #reading: Waiting;
-  readonly #disk: ValueDisk | undefined;
   #state: MachineState | undefined;
   #keyCount = 0;
   #versionCount = 0;
   /** The offset of the current item. */
   #offset = 0;
 
-  /** @param disk Where to spill old values. By default they stay in memory. */
-  constructor(disk?: ValueDisk) {
-    this.#disk = disk;
-    this.#reading = this.#read();
+  constructor(builderFor: (bounds: Bounds) => Builder) {
+    this.#reading = this.#read(builderFor);
     this.#reading.next();
   }
 
@@ -58,9 +53,9 @@ export class SnapshotContent {
     }
   }
 
-  *#read(): Waiting {
+  *#read(builderFor: (bounds: Bounds) => Builder): Waiting {
     const bounds = yield* this.#readBounds();
-    const store = new StoreBuilder(bounds.revision, bounds.compactRevision, this.#disk);
+    const store = builderFor(bounds);
     const afterAlarms = yield* this.#readAlarms(yield* this.#readAnnouncements());
     const afterLeases = yield* this.#readLeases(afterAlarms, store.leases);
     const [auth, firstKey] = yield* readAuth(this.#items, afterLeases);
@@ -135,7 +130,7 @@ export class SnapshotContent {
   }
 
   /** Returns the kind of the next item. */
-  *#readKeys(firstItem: number, store: StoreBuilder, bounds: Bounds): Waiting<number> {
+  *#readKeys(firstItem: number, store: Builder, bounds: Bounds): Waiting<number> {
     const input = this.#input;
     let last = EMPTY_KEY;
     let item = firstItem;
@@ -152,7 +147,7 @@ export class SnapshotContent {
   }
 
   /** Returns the kind of the next item. */
-  *#readListedRevisions(firstItem: number, store: StoreBuilder, bounds: Bounds): Waiting<number> {
+  *#readListedRevisions(firstItem: number, store: Builder, bounds: Bounds): Waiting<number> {
     const input = this.#input;
     let item = firstItem;
     for (let first = Math.max(2, bounds.compactRevision); item === ITEM.listedRevision; ) {
@@ -161,11 +156,13 @@ export class SnapshotContent {
       const isInOrder = Number.isSafeInteger(revision) && revision >= first && revision <= bounds.revision;
       this.#expect(isInOrder, `a revision from ${first} to ${bounds.revision}`, revision);
       first = revision + 1;
-      const changes: ListedChange[] = [];
+      const list = store.beginList(revision);
       item = yield* this.#item();
-      for (; item === ITEM.listedPut || item === ITEM.listedDeletion; item = yield* this.#item())
-        changes.push({ key: yield* input.key(), isDeletion: item === ITEM.listedDeletion });
-      this.#expect(store.list(revision, changes), `the changes of revision ${revision}`, 'others');
+      for (; item === ITEM.listedPut || item === ITEM.listedDeletion; item = yield* this.#item()) {
+        const key = input.hasKey ? input.bufferedKey() : yield* input.key();
+        list.add({ key, isDeletion: item === ITEM.listedDeletion });
+      }
+      this.#expect(list.end(), `the changes of revision ${revision}`, 'others');
     }
     return item;
   }
@@ -181,8 +178,9 @@ export class SnapshotContent {
   }
 
   /** Reads the versions of one key, at least one. Returns the kind of the next item. */
-  *#readVersions(store: StoreBuilder, bounds: Bounds): Waiting<number> {
+  *#readVersions(store: Builder, bounds: Bounds): Waiting<number> {
     const input = this.#input;
+    const { keepsValues } = store;
     for (let before = NO_VERSION; ; this.#versionCount += 1) {
       if (input.isAtEnd) yield* input.wait(1);
       const item = this.#beginItem();
@@ -196,7 +194,10 @@ export class SnapshotContent {
         const lease = item === ITEM.leasedVersion ? this.#lease(store.leases) : 0n;
         before = this.#versionAfter(before, bounds);
         const length = input.count();
-        store.version(before, lease, input.has(length) ? input.view(length) : yield* input.gather(length));
+        const value = input.has(length)
+          ? input.view(length, keepsValues)
+          : yield* input.gather(length, keepsValues);
+        store.version(before, lease, value);
       }
     }
   }

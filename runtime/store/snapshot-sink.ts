@@ -3,7 +3,6 @@
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { DamagedSnapshotError } from '../base/errors.ts';
 import type { SnapshotSink } from '../raft/state-machine.ts';
-import type { ValueFiles } from './disk-values.ts';
 import { formatOf, type MachineState } from './machine-state.ts';
 import { SnapshotContent } from './snapshot-content.ts';
 import {
@@ -15,6 +14,8 @@ import {
   PREFACES,
   SECTION_HEAD_BYTES,
 } from './snapshot-format.ts';
+import { type Builder, StoreBuilder } from './store-builder.ts';
+import type { Bounds } from './version-rules.ts';
 
 export class KeyValueRestoration implements SnapshotSink {
   readonly #onRestored: (state: MachineState) => void;
@@ -23,9 +24,13 @@ export class KeyValueRestoration implements SnapshotSink {
   /** The error that all later calls throw. */
   #error: DamagedSnapshotError | undefined;
 
-  /** @param files Where to spill old values. By default they stay in memory. */
-  constructor(checksum: Checksum, onRestored: (state: MachineState) => void, files?: ValueFiles) {
-    this.#content = new SnapshotContent(files && { files, checksum });
+  /** @param builderFor The default builds a store with all values in memory. */
+  constructor(
+    checksum: Checksum,
+    onRestored: (state: MachineState) => void,
+    builderFor = (bounds: Bounds): Builder => new StoreBuilder(bounds),
+  ) {
+    this.#content = new SnapshotContent(builderFor);
     this.#onRestored = onRestored;
     this.#sections = new SectionReader(checksum, (content) => this.#add(content));
   }

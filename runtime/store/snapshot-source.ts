@@ -2,10 +2,12 @@
 
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { defined } from '../base/assert.ts';
+import { DamagedSnapshotError, describeDamage, UnreadableSnapshotError } from '../base/errors.ts';
 import type { SnapshotSource } from '../raft/state-machine.ts';
 import { writeAuth } from './auth/auth-items.ts';
 import type { AuthContents, AuthState } from './auth/auth-state.ts';
 import { type ByteString, EMPTY_KEY, keyAfter } from './byte-string.ts';
+import { CheckingBuilder } from './checking-builder.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
 import type { HeldLeases } from './lease-table.ts';
@@ -13,6 +15,7 @@ import { type Announced, formatOf } from './machine-state.ts';
 import type { Announcement } from './results.ts';
 import { SectionWriter } from './section-writer.ts';
 import { ITEM, PREFACES } from './snapshot-format.ts';
+import { KeyValueRestoration } from './snapshot-sink.ts';
 import type { Hold } from './store-holds.ts';
 
 const RECORDS_AT_A_TIME = 128;
@@ -24,6 +27,7 @@ const RECORDS_PER_CHUNK = 2048;
 const LEASES_AT_A_TIME = 512;
 const MAX_BORROWED_BYTES = 8 * 1024;
 const NOTHING = new Uint8Array(0);
+const ALL_KEYS = { key: keyAfter(EMPTY_KEY), rangeEnd: keyAfter(EMPTY_KEY) };
 
 export interface SnapshotOptions {
   readonly store: KeyValueStore;
@@ -39,6 +43,10 @@ export class KeyValueSnapshot implements SnapshotSource {
   readonly #options: SnapshotOptions;
   readonly #state: SnapshotState;
   readonly #writing: Iterator<void, void>;
+  /** Parses each section before it is returned, so that an unreadable snapshot replaces no log or backup. */
+  readonly #readBack: KeyValueRestoration;
+  /** What all later calls of `next` throw. Otherwise they would return the rest as if nothing was missing. */
+  #failure: unknown;
   #isWritten = false;
   #isClosed = false;
 
@@ -66,16 +74,27 @@ export class KeyValueSnapshot implements SnapshotSource {
       visited: 0,
     };
     this.#writing = write(this.#state);
+    const { hold, listed } = this.#state;
+    // While a sliced command is partly applied, the store has other keys than its snapshot.
+    const liveKeys = store.revision === hold.revision ? store.count(ALL_KEYS) : undefined;
+    this.#readBack = new KeyValueRestoration(
+      checksum,
+      () => undefined,
+      (bounds) => new CheckingBuilder(bounds, { listed, liveKeys }),
+    );
   }
 
+  /** @throws UnreadableSnapshotError instead of returning the last section, at the latest. */
   next(): Uint8Array | null {
-    if (this.#isClosed) return null;
-    this.#state.visited = 0;
-    if (!this.#isWritten) this.#isWritten = this.#writing.next().done === true;
-    const { sections } = this.#state;
-    if (sections.isFull) return sections.take();
-    if (!this.#isWritten) return NOTHING;
-    return sections.length === 0 ? null : sections.take();
+    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#isClosed || this.#isWritten) return null;
+    try {
+      return this.#nextSection();
+    } catch (cause) {
+      const isDamage = cause instanceof DamagedSnapshotError;
+      this.#failure = isDamage ? new UnreadableSnapshotError(describeDamage(cause)) : cause;
+      throw this.#failure;
+    }
   }
 
   lendChunks(): void {
@@ -90,6 +109,18 @@ export class KeyValueSnapshot implements SnapshotSource {
     store.release(hold);
     if (leases !== undefined) store.leases.release(leases);
     this.#options.onClose();
+  }
+
+  #nextSection(): Uint8Array | null {
+    this.#state.visited = 0;
+    // The writer ends only when less than a full section is left.
+    this.#isWritten = this.#writing.next().done === true;
+    const { sections } = this.#state;
+    if (!sections.isFull && !this.#isWritten) return NOTHING;
+    const section = sections.length === 0 ? null : sections.take();
+    if (section !== null) this.#readBack.write(section);
+    if (this.#isWritten) this.#readBack.finish();
+    return section;
   }
 }
 

@@ -17,7 +17,7 @@ import type { LeaseTable } from './lease-table.ts';
 import { RestoredValueMover } from './older-value-mover.ts';
 import type { ValueDisk } from './older-value-writer.ts';
 import { emptyContents, type StoreContents } from './store-contents.ts';
-import type { Version } from './version-rules.ts';
+import type { Bounds, Version } from './version-rules.ts';
 
 /**
  * The minimum number of revisions per block of the change history. It is small because each revision may have
@@ -26,7 +26,19 @@ import type { Version } from './version-rules.ts';
 const MIN_REVISIONS = 64;
 const MAX_BLOCKS = 64 * 1024;
 
+/** What the parser of a snapshot needs. */
+export type Builder = Omit<StoreBuilder, 'list'>;
+
+/** Takes the changes of a listed revision one at a time. */
+export interface ChangeList {
+  add(change: ListedChange): void;
+  /** Returns false if the changes contradict the versions. */
+  end(): boolean;
+}
+
 export class StoreBuilder {
+  /** If false, the parser skips the values, and passes empty ones. */
+  readonly keepsValues: boolean = true;
   readonly #contents: StoreContents = emptyContents();
   readonly #blocks: (ChangeBlock | undefined)[];
   readonly #revisionsPerBlock: number;
@@ -37,7 +49,7 @@ export class StoreBuilder {
   readonly #mover: RestoredValueMover | undefined;
 
   /** @param disk Where to spill old values. By default they stay in memory. */
-  constructor(revision: number, compactRevision: number, disk?: ValueDisk) {
+  constructor({ revision, compactRevision }: Bounds, disk?: ValueDisk) {
     if (disk !== undefined) this.#mover = new RestoredValueMover(this.#contents, disk);
     this.#contents.revision = revision;
     this.#contents.compactRevision = compactRevision;
@@ -98,6 +110,12 @@ export class StoreBuilder {
     for (const { key, isDeletion } of completed)
       addChange(this.#compacted, { key, older: 0 }, isDeletion ? -revision : revision);
     return list.isComplete || list.isSuffix;
+  }
+
+  /** Like {@link list}, for changes that arrive one at a time. */
+  beginList(revision: number): ChangeList {
+    const changes: ListedChange[] = [];
+    return { add: (change) => changes.push(change), end: () => this.list(revision, changes) };
   }
 
   /** Returns the store. Do not use the builder afterwards. */

@@ -6,6 +6,7 @@ import {
   RaftError,
   RestoreFailedError,
   SnapshotRefusedError,
+  UnreadableSnapshotError,
 } from '../../base/errors.ts';
 import { formatThrown } from '../../base/format-value.ts';
 import { isBytes, kindOf } from '../../base/value-kinds.ts';
@@ -26,6 +27,7 @@ export function takeSnapshot(machine: StateMachine, watch: Stopwatch): SnapshotS
     try {
       return watch.time(call, run);
     } catch (cause) {
+      if (cause instanceof UnreadableSnapshotError) throw cause;
       throw new SnapshotRefusedError(`${call} has thrown ${formatThrown(cause)}`, { cause });
     }
   };

@@ -10,7 +10,7 @@ import type {
   SnapshotSaved,
 } from '../../../generated/vocabulary.ts';
 import { defined } from '../../base/assert.ts';
-import { SnapshotRefusedError } from '../../base/errors.ts';
+import { SnapshotRefusedError, UnreadableSnapshotError } from '../../base/errors.ts';
 import type { Clock } from '../clock/clock.ts';
 import type { ReportProblem } from '../node-problem.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../state-machine.ts';
@@ -302,10 +302,7 @@ export class SnapshotCoordinator {
   /** Notifies the core, and reports a problem if the state machine was the cause. */
   #reportFailure({ lastIncludedIndex }: SnapshotMetadata, cause: unknown, isReceived = false): void {
     if (cause instanceof SnapshotRefusedError) {
-      const detail = isReceived
-        ? cause.message
-        : `The state machine did not return a snapshot at entry ${lastIncludedIndex}: ${cause.message}. The server keeps ` +
-          'running, but cannot compact its log. Fix the state machine.';
+      const detail = isReceived ? cause.message : describeRefusal(lastIncludedIndex, cause);
       this.#dependencies.onProblem({ kind: 'snapshotRefused', peer: null, detail });
     }
     this.#dependencies.onEvent({ type: 'SnapshotFailed', lastIncludedIndex });
@@ -320,6 +317,15 @@ export class SnapshotCoordinator {
   #fail(cause: unknown): void {
     if (!this.#stopped) this.#dependencies.onFailure(cause);
   }
+}
+
+function describeRefusal(index: number, cause: SnapshotRefusedError): string {
+  if (cause instanceof UnreadableSnapshotError)
+    return `Cannot compact the log at entry ${index}, so the server keeps it and tries again later. ${cause.message}`;
+  return (
+    `The state machine did not return a snapshot at entry ${index}: ${cause.message}. The server keeps ` +
+    'running, but cannot compact its log. Fix the state machine.'
+  );
 }
 
 /**

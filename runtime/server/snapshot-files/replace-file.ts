@@ -1,6 +1,7 @@
 /** Writes an output file of the snapshot commands. */
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { UnreadableSnapshotError } from '../../base/errors.ts';
 import { messageOf } from '../../base/value-kinds.ts';
 import { linkTarget } from '../../node/backup/link-target.ts';
 import { createPrivateFile, nodeFileSystem as files, writeAllSync } from '../../node/system/file-system.ts';
@@ -36,9 +37,7 @@ export async function replaceFile(
   } catch (cause) {
     // If the path is out of reach, removing it would fail too, and hide the explanation.
     if (existsSync(part)) rmSync(part, { force: true });
-    throw new CommandLineError(
-      `Cannot write ${path}: ${messageOf(cause)}. Correct that, or name another file.`,
-      { cause },
-    );
+    const advice = cause instanceof UnreadableSnapshotError ? '' : '. Correct that, or name another file.';
+    throw new CommandLineError(`Cannot write ${path}: ${messageOf(cause)}${advice}`, { cause });
   }
 }

@@ -44,7 +44,7 @@ export function readEtcdDatabase(file: FileReader): { state: MachineState; warni
   if (missing !== undefined) throw new DamagedFileError(`it lacks etcd's bucket "${missing}"`);
   const { auth, warnings } = readAuth(database);
   const index = indexChanges(database, file.end);
-  const builder = new StoreBuilder(index.revision, index.compactRevision);
+  const builder = new StoreBuilder(index);
   readLeases(database, builder.leases);
   const progress = progressOf('Reading the keys of etcd', index.keys.length);
   let detached = 0;

@@ -116,12 +116,11 @@ export class ProcessCluster {
     return server;
   }
 
-  /** Creates the data of all servers from a snapshot file. */
-  async restore(path: string): Promise<void> {
-    const members = new Map(this.#members.map(({ name, peer }) => [name, hostAndPort(peer)]));
+  /** Creates the data of the initial voters from a snapshot file. */
+  async restore(path: string, names = this.names): Promise<void> {
+    const members = new Map(names.map((name) => [name, hostAndPort(this.#memberOf(name).peer)]));
     const restoration = { path, members, token: TOKEN, skipsHashCheck: false, skippedRevisions: 0 };
-    for (const name of this.names)
-      await restoreDirectory({ ...restoration, name, dataDir: this.dataDirOf(name) });
+    for (const name of names) await restoreDirectory({ ...restoration, name, dataDir: this.dataDirOf(name) });
   }
 
   /** Deletes the data of a server. */

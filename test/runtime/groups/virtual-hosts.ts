@@ -21,7 +21,9 @@ const STEP_MS = 10;
 /** A call that takes longer counts as one that hangs. */
 const PATIENCE_MS = 120_000;
 
-type HostOptions = Partial<Pick<RaftHostDependencies, 'quota' | 'lostAfterMs' | 'joinExisting'>>;
+type HostOptions = Partial<
+  Pick<RaftHostDependencies, 'quota' | 'lostAfterMs' | 'joinExisting' | 'onProblem'>
+>;
 
 interface MemoryDisk {
   readonly storages: MemoryStorage[];

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
-import { writeAll } from '../contracts/snapshot-pieces.ts';
+import type { KeyValueStore } from '../../../runtime/store/key-value-store.ts';
+import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
+import { damagedSnapshots, pairsOfDamaged } from './damaged-snapshots.ts';
 import { ask, compact, del, key, put, range } from './kv-driver.ts';
 
 /** Written by version 0.1.0, after the commands below. */
@@ -38,3 +40,25 @@ it('a snapshot of the first release is restored, and the same state still gives 
     expect(released.equals(piece)).toBe(true);
   }
 });
+
+it.each(damagedSnapshots)(
+  'a revision whose list $list is unwatchable until the next compaction',
+  ({ bytes }) => {
+    const [first, second] = [new KeyValueMachine(), new KeyValueMachine()];
+
+    writeAll(first.restore(), [bytes]);
+    writeAll(second.restore(), [wholeOf(first.snapshot())]);
+
+    for (const machine of [first, second]) {
+      const store = machine.readable as KeyValueStore;
+      expect(ask(machine, range('a', { rangeEnd: key('\0') }))).toMatchObject({ kvs: pairsOfDamaged });
+      expect([store.incompleteRevision, store.firstWatchable, store.mayStartAt(1024)]).toEqual([
+        1024,
+        1025,
+        false,
+      ]);
+      ask(machine, compact(1025));
+      expect([store.incompleteRevision, store.firstWatchable]).toEqual([undefined, 1025]);
+    }
+  },
+);

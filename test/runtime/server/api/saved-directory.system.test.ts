@@ -82,6 +82,22 @@ describe('the snapshot of a stopped server', () => {
     await expect(saveDirectory(dataDir, file)).rejects.toThrow('not a key-value command');
   });
 
+  it.each([
+    ['RAFTKV\x01\0 and then nonsense', 'its snapshot is damaged: at byte 8'],
+    ['the state of a program', 'its snapshot is not from the key-value store'],
+    ['{}', 'its snapshot is not from the key-value store'],
+  ])('is rejected with the reason if the last snapshot is %j', async (content, reason) => {
+    const chunks = [Buffer.from(content)];
+    const snapshot = () => ({ next: () => chunks.shift() ?? null, close: () => undefined });
+    const node = await open(Object.assign(new KeyValueMachine(), { snapshot }));
+    await node.propose(putOf('a'));
+    node.trigger({ type: 'CompactionRequested' });
+    await expect.poll(() => node.status().snapshotIndex).toBeGreaterThan(0);
+    await node.stop();
+
+    await expect(saveDirectory(dataDir, file)).rejects.toThrow(reason);
+  });
+
   it('names the path that cannot be written', async () => {
     const node = await open(new KeyValueMachine());
     await node.propose(putOf('a'));

@@ -8,8 +8,9 @@ export interface NodeProblem {
    * - `slowStateMachine`: the state machine, or a function of a typed machine, blocked the event loop, which
    *   delayed votes and heartbeats.
    * - `machineBug`: a command or query of a typed machine has thrown a TypeError or the like. See `stack`.
-   * - `snapshotRefused`: the state machine failed to take a snapshot, so the log cannot be compacted. Or a
-   *   machine on disk has rejected the leader's files, or was saved while its own were being read.
+   * - `snapshotRefused`: the state machine failed to take a snapshot, or the store could not read its own
+   *   back, so the log cannot be compacted. Or a machine on disk has rejected the leader's files, or was
+   *   saved while its own were being read.
    * - `incompleteStateMachine`: the state machine implements only part of an optional feature, such as
    *   snapshot() without restore().
    * - `commandSkipped`: a committed command was written for another kind of state machine.

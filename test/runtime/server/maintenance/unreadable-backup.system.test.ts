@@ -2,10 +2,13 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createClient } from '@connectrpc/connect';
+import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, it } from 'vitest';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { Maintenance } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { restoreDirectory } from '../../../../runtime/server/snapshot-files/restored-directory.ts';
 import { saveDirectory } from '../../../../runtime/server/snapshot-files/saved-directory.ts';
@@ -14,6 +17,7 @@ import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { omitKeysFromSnapshots } from '../../store/damaged-snapshots.ts';
 import { put } from '../../store/kv-driver.ts';
+import { base64, post, serve } from '../api/served.ts';
 
 const REASON = /wrong when it was read back: it has 0 keys.* may succeed\.$/;
 
@@ -52,4 +56,18 @@ it('backUp fails', async () => {
   await expect(backUp(node, file)).rejects.toThrow(REASON);
 
   expect([readdirSync(work).sort(), readFileSync(file)]).toEqual([['backup', 'n1'], earlier]);
+});
+
+it('gRPC and the gateway tell the client why its snapshot has failed', async () => {
+  const { url } = await serve();
+  await post(`${url}/v3/kv/put`, { key: base64('a') });
+  omitKeysFromSnapshots();
+
+  const blobs = createClient(Maintenance, createGrpcTransport({ baseUrl: url })).snapshot({});
+
+  await expect(blobs[Symbol.asyncIterator]().next()).rejects.toThrow(REASON);
+  expect(await post(`${url}/v3/maintenance/snapshot`, {})).toEqual([
+    400,
+    expect.stringContaining('read back'),
+  ]);
 });

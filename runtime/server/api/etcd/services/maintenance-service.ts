@@ -2,7 +2,12 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { create } from '@bufbuild/protobuf';
 import type { ConnectError } from '@connectrpc/connect';
-import { NotLeaderError, RequestTimeoutError, TransferRefusedError } from '../../../../base/errors.ts';
+import {
+  NotLeaderError,
+  RequestTimeoutError,
+  TransferRefusedError,
+  UnreadableSnapshotError,
+} from '../../../../base/errors.ts';
 import type { HashResult, SizeResult } from '../../../../store/results.ts';
 import { corruptMembersIn } from '../../../backend/corrupt-members.ts';
 import * as rpc from '../../protocol/rpc_pb.ts';
@@ -103,13 +108,18 @@ export class MaintenanceService {
     const bytes = async function* () {
       for await (const { blob } of own()) yield blob;
     };
-    for await (const { blob, isLast } of this.#convertSnapshot?.(bytes, call.signal) ?? own()) {
-      yield create(rpc.SnapshotResponseSchema, {
-        header,
-        blob,
-        remainingBytes: isLast ? 0n : 1n,
-        version: ETCD_VERSION,
-      });
+    try {
+      for await (const { blob, isLast } of this.#convertSnapshot?.(bytes, call.signal) ?? own()) {
+        yield create(rpc.SnapshotResponseSchema, {
+          header,
+          blob,
+          remainingBytes: isLast ? 0n : 1n,
+          version: ETCD_VERSION,
+        });
+      }
+    } catch (thrown) {
+      // Otherwise gRPC clients would get only "internal error".
+      throw thrown instanceof UnreadableSnapshotError ? connectErrorOf(thrown) : thrown;
     }
   }
 

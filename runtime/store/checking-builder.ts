@@ -1,4 +1,4 @@
-/** Stands in for a StoreBuilder while a new snapshot is read back. It keeps no values, and hardly any keys. */
+/** Stands in for a StoreBuilder while a new snapshot is read back. It keeps no values, and few keys. */
 import { UnreadableSnapshotError } from '../base/errors.ts';
 import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 import { ListedRevisions } from './change-history.ts';
@@ -25,7 +25,7 @@ export class CheckingBuilder implements Builder {
   readonly leases = this.#contents.leases;
   readonly #bounds: Bounds;
   readonly #expected: ExpectedContent;
-  /** For each listed revision, the sum of the hashes of its versions. A sum does not depend on their order. */
+  /** For each listed revision, the sum of the hashes of its versions, which does not depend on order. */
   readonly #sums: Int32Array;
   readonly #compacted = new CompactedList([]);
   #lastListed: number | undefined;

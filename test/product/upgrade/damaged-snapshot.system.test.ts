@@ -1,4 +1,4 @@
-/** A snapshot whose list an earlier release has damaged opens as a backup, a data directory and a transfer. */
+/** A snapshot that an earlier release has damaged opens as a backup, a data directory and a transfer. */
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -3,7 +3,11 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { expect, it, vi } from 'vitest';
+import { open } from 'node:fs/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { BoltReader } from '../../../runtime/server/snapshot-files/bolt/bolt-reader.ts';
+import { BUCKET } from '../../../runtime/server/snapshot-files/etcd/etcd-schema.ts';
+import { FileReader } from '../../../runtime/server/snapshot-files/file-reader.ts';
 import { KeyValueSnapshot } from '../../../runtime/store/snapshot-source.ts';
 import { damagedSnapshots, pairsOfDamaged } from '../../runtime/store/damaged-snapshots.ts';
 import { whenAvailable } from '../server/eventually.ts';
@@ -69,4 +73,11 @@ it.each(damagedSnapshots)('commands warn and keep all keys if the list $list', a
 
   expect(run('status', file)).toContain(WARNING);
   for (const each of [file, saved, exported]) expect(run('status', each)).toContain(', 1025, 4, ');
+  // The marker would be a record without a key, which etcd never writes.
+  const handle = await open(exported);
+  onTestFinished(() => handle.close());
+  const records = new BoltReader(new FileReader(handle.fd, (await handle.stat()).size)).entries(
+    BUCKET.changes,
+  );
+  expect([...records].filter(({ value }) => value.length === 0)).toEqual([]);
 });

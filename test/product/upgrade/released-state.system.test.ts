@@ -15,7 +15,7 @@ import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { buildReleasedProgram } from '../../../tools/verification/torture/released-program.ts';
 import { wholeOf } from '../../runtime/contracts/snapshot-pieces.ts';
 import { del, put, txn } from '../../runtime/store/kv-driver.ts';
-import { anyRequest } from '../../runtime/store/random-requests.ts';
+import { anyCommand } from '../../runtime/store/random-requests.ts';
 import { releasedSource } from './released-source.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raftchart-released-'));
@@ -42,7 +42,7 @@ const hint = 'Both versions must apply a command in the same way. See docs/inter
 
 it('the key-value store has the same state as that of commit 81d82b8 after the same commands', () => {
   fc.assert(
-    fc.property(fc.array(anyRequest, { maxLength: 40 }), (requests) => {
+    fc.property(fc.array(anyCommand, { maxLength: 40, size: 'max' }), (requests) => {
       const stores = bothMachines().map(({ localStore }) => localStore);
       for (const request of requests) for (const store of stores) store.apply(encodeRequest(request));
 

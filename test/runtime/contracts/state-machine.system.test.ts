@@ -1,11 +1,11 @@
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { key, range } from '../store/kv-driver.ts';
-import { anyRequest } from '../store/random-requests.ts';
+import { anyCommand } from '../store/random-requests.ts';
 import { describeSnapshotting } from './snapshotting.contract.ts';
 import { describeStateMachine } from './state-machine.contract.ts';
 
-const command = anyRequest.filter(({ kind }) => kind !== 'range').map(encodeRequest);
+const command = anyCommand.map(encodeRequest);
 
 describeStateMachine('KeyValueMachine', {
   create: () => new KeyValueMachine(),

@@ -1,4 +1,4 @@
-/** Leases in the state machine. `key-value-model.system.test.ts` compares random requests with a model. */
+/** Leases in the state machine. `swarm/` compares random requests with a model. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { SlicedWork } from '../../../runtime/raft/state-machine.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';

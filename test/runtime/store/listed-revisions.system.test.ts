@@ -3,11 +3,9 @@ import { expect, it } from 'vitest';
 import { crc32 } from '../../../runtime/base/checksum.ts';
 import { WITH_LISTED_REVISIONS } from '../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
-import type { KeyValueStore } from '../../../runtime/store/key-value-store.ts';
 import type { KvRequest } from '../../../runtime/store/requests.ts';
-import { seededRandom } from '../../product/server/seeded-random.ts';
 import { wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
-import { ask, compact, del, key, put, txn } from './kv-driver.ts';
+import { ask, compact, del, put, txn } from './kv-driver.ts';
 
 function machineAt(version: number, ...requests: KvRequest[]): KeyValueMachine {
   const machine = new KeyValueMachine();
@@ -21,45 +19,6 @@ function restored(snapshot: Uint8Array): KeyValueMachine {
   writeAll(machine.restore(), [snapshot]);
   return machine;
 }
-
-const storeOf = (machine: KeyValueMachine) => machine.readable as KeyValueStore;
-
-function historyOf(machine: KeyValueMachine): string[] {
-  const store = storeOf(machine);
-  const history: string[] = [];
-  const changes = store.changesFrom(store.compactRevision);
-  for (; changes.revision <= store.revision; changes.advance())
-    history.push(`${changes.isDeletion ? 'delete' : 'put'} ${changes.key} @${changes.revision}`);
-  return history;
-}
-
-it.each([1, 2, 3, 4])(
-  'a replica that restores snapshots has the same history as one that never does (%d)',
-  (seed) => {
-    const choose = seededRandom(seed);
-    const original = machineAt(WITH_LISTED_REVISIONS);
-    let replica = machineAt(WITH_LISTED_REVISIONS);
-    const operation = () => {
-      const name = `k${choose(8)}`;
-      // etcd lets a deletion up to the end of all keys overlap with the puts of its transaction.
-      return choose(3) > 0 ? put(name, 'v') : del(name, { rangeEnd: key(choose(2) === 0 ? '' : '\0') });
-    };
-
-    for (let step = 0; step < 200; step++) {
-      const request =
-        choose(6) === 0
-          ? compact(storeOf(original).revision - choose(6))
-          : txn([], Array.from({ length: 1 + choose(4) }, operation));
-      const [snapshot, expected] = [replica.snapshot(), wholeOf(original.snapshot())];
-      for (const machine of [original, replica]) ask(machine, request);
-      // The command that was applied while the snapshot was open must not be in it.
-      expect(Buffer.compare(wholeOf(snapshot), expected)).toBe(0);
-      if (choose(4) === 0) replica = restored(wholeOf(replica.snapshot()));
-
-      expect(historyOf(replica)).toEqual(historyOf(original));
-    }
-  },
-);
 
 const outOfOrder = txn([], [put('second'), put('first')]);
 

@@ -1,68 +1,13 @@
-import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import type { ValueFile, ValueFiles } from '../../../runtime/store/disk-values.ts';
+import type { ValueFiles } from '../../../runtime/store/disk-values.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import type { SizeResult } from '../../../runtime/store/results.ts';
 import { piecesOf, writeAll } from '../contracts/snapshot-pieces.ts';
 import { ask, compact, del, key, put, range } from './kv-driver.ts';
-import { anyRequest } from './random-requests.ts';
+import { MemoryFiles } from './memory-files.ts';
 
 const MIB = 1024 * 1024;
-
-/** Files in memory, which can be full or damaged. */
-class MemoryFiles implements ValueFiles {
-  readonly leastBytes: number;
-  readonly open = new Set<MemoryFile>();
-  created = 0;
-  isFull = false;
-  maxFileBytes = Number.POSITIVE_INFINITY;
-
-  constructor(leastBytes = 0) {
-    this.leastBytes = leastBytes;
-  }
-
-  create(): ValueFile {
-    this.created += 1;
-    const file = new MemoryFile(this);
-    this.open.add(file);
-    return file;
-  }
-
-  get bytes(): number {
-    return [...this.open].reduce((sum, { content }) => sum + content.length, 0);
-  }
-
-  damage(): void {
-    for (const { content } of this.open) content.fill(1);
-  }
-}
-
-class MemoryFile implements ValueFile {
-  content = Buffer.alloc(0);
-  readonly #files: MemoryFiles;
-
-  constructor(files: MemoryFiles) {
-    this.#files = files;
-  }
-
-  async append(bytes: Uint8Array): Promise<void> {
-    this.appendSync(bytes);
-  }
-
-  appendSync(bytes: Uint8Array): void {
-    if (this.#files.isFull) throw new Error('ENOSPC');
-    this.content = Buffer.concat([this.content, bytes]);
-  }
-
-  read(position: number, length: number): Uint8Array {
-    return Uint8Array.from(this.content.subarray(position, position + length));
-  }
-
-  close(): void {
-    this.#files.open.delete(this);
-  }
-}
 
 const machineWith = (files?: ValueFiles) =>
   new KeyValueMachine({ later: setImmediate, ...(files && { files }) });
@@ -90,27 +35,6 @@ const valueAt = (machine: KeyValueMachine, revision: number) =>
   ask(machine, range(`key ${revision % 7}`, { revision }));
 
 describe('a machine with values of earlier versions on the disk', () => {
-  it('answers like one without a disk, and has the same snapshots', async () => {
-    const step = fc.oneof({ weight: 4, arbitrary: anyRequest }, fc.constant('move' as const));
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 60, size: 'max' }), async (steps) => {
-        const files = new MemoryFiles();
-        const [moving, plain] = [machineWith(files), machineWith()];
-
-        for (const each of steps) {
-          if (each === 'move') await settle();
-          else if (each.kind !== 'size') expect(ask(moving, each)).toEqual(ask(plain, each));
-        }
-
-        await settle();
-        const snapshot = snapshotOf(plain);
-        expect(snapshotOf(moving)).toEqual(snapshot);
-        expect(snapshotOf(restored(snapshot, files))).toEqual(snapshot);
-      }),
-      { numRuns: 100 },
-    );
-  });
-
   it('keeps 8 MiB of them in memory, also while it restores a snapshot', async () => {
     const files = new MemoryFiles(8 * MIB);
     const machine = machineWith(files);

@@ -1,5 +1,4 @@
-/** Requests in slices: the same responses as without slices, short slices, and a consistent view. */
-import fc from 'fast-check';
+/** Requests in slices. `swarm/` compares their responses with those of requests without slices. */
 import { describe, expect, it } from 'vitest';
 import type { SlicedWork } from '../../../runtime/raft/state-machine.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
@@ -7,7 +6,6 @@ import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../runtime/store/requests.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import { answerBytes, answerTo, del, key, put, range, txn } from './kv-driver.ts';
-import { anyRequest } from './random-requests.ts';
 
 /** Limits with which every possible request runs in slices, as short as possible. */
 const smallest = { keysAtOnce: 0, bytesAtOnce: 0, unitsPerSlice: 1 };
@@ -28,20 +26,6 @@ function finish(work: Uint8Array | SlicedWork): { answer: Uint8Array; slices: nu
   }
 }
 
-interface Opened {
-  readonly work: SlicedWork;
-  readonly expected: Uint8Array;
-}
-
-/** Runs one slice of an open query, and checks the response after the last one. */
-function runSlice(open: Opened[], place: number): void {
-  const answer = open[place]?.work.next() ?? null;
-  if (answer === null) return;
-  expect(answer).toEqual(open[place]?.expected);
-  open.splice(place, 1);
-}
-
-const requests = fc.array(anyRequest, { maxLength: 60, size: 'max' });
 const everything = range('\0', { rangeEnd: key('\0') });
 
 function filled(count: number, limits = {}): KeyValueMachine {
@@ -50,76 +34,20 @@ function filled(count: number, limits = {}): KeyValueMachine {
   return machine;
 }
 
-describe('in slices, a machine gives the same responses, byte for byte, as without slices', () => {
-  it('to any sequence of requests', () => {
-    fc.assert(
-      fc.property(requests, (requests) => {
-        const [plain, sliced] = [new KeyValueMachine(), new KeyValueMachine({ limits: smallest })];
+it('a range returns long values that are overwritten and compacted before they are copied', () => {
+  const [plain, sliced] = [new KeyValueMachine(), new KeyValueMachine({ limits: smallest })];
+  const putAll = (machine: KeyValueMachine, letter: string) => {
+    for (let name = 0; name < 100; name++) answerTo(machine, put(`k${name}`, letter.repeat(30 * name)));
+  };
+  for (const machine of [plain, sliced]) putAll(machine, 'a');
 
-        for (const request of requests) {
-          expect(finish(begin(sliced, request)).answer).toEqual(answerBytes(plain, request));
-        }
-      }),
-      { numRuns: 500 },
-    );
-  });
+  const work = begin(sliced, everything) as SlicedWork;
+  for (let slice = 0; slice < 110; slice++) expect(work.next()).toBeNull();
+  putAll(sliced, 'b');
+  answerTo(sliced, { kind: 'compact', revision: 201 });
+  putAll(sliced, 'c');
 
-  it('to queries while commands are applied and versions are compacted', () => {
-    fc.assert(
-      fc.property(requests, fc.array(fc.nat(3)), (requests, pauses) => {
-        const [plain, sliced] = [new KeyValueMachine(), new KeyValueMachine({ limits: smallest })];
-        const open: Opened[] = [];
-
-        for (const [at, request] of requests.entries()) {
-          const expected = answerBytes(plain, request);
-          const work = begin(sliced, request);
-          if (!(work instanceof Uint8Array) && isQuery(request)) open.push({ work, expected });
-          else expect(finish(work).answer).toEqual(expected);
-          runSlice(open, pauses[at] ?? 0);
-        }
-
-        for (const { work, expected } of open) expect(finish(work).answer).toEqual(expected);
-      }),
-      { numRuns: 500 },
-    );
-  });
-
-  it('to a range of long values, which are overwritten and compacted before they are copied', () => {
-    const [plain, sliced] = [new KeyValueMachine(), new KeyValueMachine({ limits: smallest })];
-    const putAll = (machine: KeyValueMachine, letter: string) => {
-      for (let name = 0; name < 100; name++) answerTo(machine, put(`k${name}`, letter.repeat(30 * name)));
-    };
-    for (const machine of [plain, sliced]) putAll(machine, 'a');
-
-    const work = begin(sliced, everything) as SlicedWork;
-    for (let slice = 0; slice < 110; slice++) expect(work.next()).toBeNull();
-    putAll(sliced, 'b');
-    answerTo(sliced, { kind: 'compact', revision: 201 });
-    putAll(sliced, 'c');
-
-    expect(Buffer.from(finish(work).answer).equals(answerBytes(plain, everything))).toBe(true);
-  });
-
-  it('to queries during a command: they see the store before it', () => {
-    let queryCount = 0;
-    fc.assert(
-      fc.property(requests, anyRequest, (requests, last) => {
-        const machine = new KeyValueMachine({ limits: smallest });
-        for (const request of requests) answerBytes(machine, request);
-        const before = answerBytes(machine, everything);
-        const work = begin(machine, last);
-        if (work instanceof Uint8Array) return;
-
-        while (work.next() === null) {
-          expect(answerBytes(machine, everything)).toEqual(before);
-          queryCount += 1;
-        }
-      }),
-      { numRuns: 300 },
-    );
-
-    expect(queryCount).toBeGreaterThan(0);
-  });
+  expect(Buffer.from(finish(work).answer).equals(answerBytes(plain, everything))).toBe(true);
 });
 
 describe('a slice reads no more keys than its limit', () => {

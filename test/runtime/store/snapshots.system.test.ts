@@ -1,21 +1,10 @@
-import fc from 'fast-check';
-import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { SnapshotSource } from '../../../runtime/raft/state-machine.ts';
+import { describe, expect, it } from 'vitest';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import type { KvRequest } from '../../../runtime/store/requests.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import { CONTENT_BYTES } from '../../../runtime/store/snapshot-format.ts';
-import { StoreHolds } from '../../../runtime/store/store-holds.ts';
-import {
-  anyCuts,
-  cutAt,
-  piecesOf,
-  type Snapshotting,
-  wholeOf,
-  writeAll,
-} from '../contracts/snapshot-pieces.ts';
+import { cutAt, piecesOf, type Snapshotting, wholeOf, writeAll } from '../contracts/snapshot-pieces.ts';
 import { answerBytes, answerTo, ask, compact, del, key, put, range, txn } from './kv-driver.ts';
-import { anyRequest } from './random-requests.ts';
 
 const hash: KvRequest = { kind: 'hash', revision: 0, from: key(''), seed: 0 };
 
@@ -24,36 +13,15 @@ class Laggard {
   readonly #later: (() => void)[] = [];
   readonly machine: Snapshotting = new KeyValueMachine({ later: (work) => this.#later.push(work) });
 
-  work(): void {
-    this.#later.shift()?.();
-  }
-
   rest(): void {
-    while (this.#later.length > 0) this.work();
+    while (this.#later.length > 0) this.#later.shift()?.();
   }
 }
 
-const anyStep = fc.oneof(
-  { weight: 8, arbitrary: anyRequest },
-  { weight: 1, arbitrary: fc.constant('work' as const) },
-  { weight: 1, arbitrary: fc.constant('piece' as const) },
-  {
-    weight: 1,
-    arbitrary: fc
-      .record({ name: fc.constantFrom('n2', 'n1', 'größe'), urls: fc.array(fc.string(), { maxLength: 2 }) })
-      .map(({ name, urls }): KvRequest => {
-        return { kind: 'announce', member: key(name), name: key(`the ${name}`), clientUrls: urls.map(key) };
-      }),
-  },
-);
-const anySteps = fc.array(anyStep, { maxLength: 40, size: 'max' });
-type Step = KvRequest | 'work' | 'piece';
-
 /** Both machines get the same requests, and then all queries about their state. */
-function expectAlike(one: Laggard, other: Laggard, steps: readonly Step[]): void {
-  for (const step of steps) {
-    if (step === 'work') one.work();
-    else if (step !== 'piece') expectSameAnswer(one, other, step);
+function expectAlike(one: Laggard, other: Laggard, requests: readonly KvRequest[]): void {
+  for (const request of requests) {
+    expectSameAnswer(one, other, request);
     expectSameAnswer(one, other, hash);
   }
   expectSameAnswer(one, other, { kind: 'members' });
@@ -87,69 +55,13 @@ function sizeOf(laggard: Laggard): unknown {
   return { ...answer, bytes: 0 };
 }
 
-/** Reads the snapshot chunk by chunk between the steps, and calls `onStep` for each. */
-function pictureWhile(laggard: Laggard, steps: readonly Step[]): Uint8Array {
-  const source = laggard.machine.snapshot();
-  const pieces: Uint8Array[] = [];
-  for (const step of steps) {
-    if (step === 'work') laggard.work();
-    else if (step === 'piece') pieces.push(source.next() ?? new Uint8Array(0));
-    else answerTo(laggard.machine, step);
-  }
-  return Uint8Array.from(Buffer.concat([...pieces, wholeOf(source)]));
-}
-
-function laggardAfter(steps: readonly Step[]): Laggard {
+function laggardAfter(requests: readonly KvRequest[]): Laggard {
   const laggard = new Laggard();
-  for (const step of steps) {
-    if (step === 'work') laggard.work();
-    else if (step !== 'piece') answerTo(laggard.machine, step);
-  }
+  for (const request of requests) answerTo(laggard.machine, request);
   return laggard;
 }
 
-const history = fc.record({ before: anySteps, meanwhile: anySteps, later: anySteps, cuts: anyCuts });
-type History = typeof history extends fc.Arbitrary<infer Value> ? Value : never;
-
-/** The snapshot has the state before the steps. A machine that is restored from it repeats them. */
-function restoredGoesTheSameWay({ before, meanwhile, later, cuts }: History): void {
-  const [original, untouched] = [laggardAfter(before), laggardAfter(before)];
-  const whole = pictureWhile(original, meanwhile);
-  const restored = new Laggard();
-  writeAll(restored.machine.restore(), cutAt(whole, cuts));
-
-  expectSameBytes(whole, wholeOf(untouched.machine.snapshot()));
-  for (const step of meanwhile) if (typeof step === 'object') answerTo(restored.machine, step);
-  expectAlike(original, restored, later);
-}
-
 describe('a machine that is restored from a snapshot', () => {
-  it('answers later commands as the original does, and ends with the same snapshot', () => {
-    fc.assert(fc.property(history, restoredGoesTheSameWay), { numRuns: 150 });
-  });
-
-  it('has the same snapshot, however many compacted versions are freed', () => {
-    fc.assert(
-      fc.property(anySteps, (steps) => {
-        const lazy = new Laggard();
-        const eager = new KeyValueMachine();
-        for (const step of steps.filter((each) => typeof each === 'object')) {
-          answerTo(lazy.machine, step);
-          answerTo(eager, step);
-        }
-
-        const snapshots = [lazy.machine, eager].map((machine) => wholeOf(machine.snapshot()));
-        lazy.rest();
-
-        expect(snapshots[0]).toEqual(snapshots[1]);
-        expect(wholeOf(lazy.machine.snapshot())).toEqual(snapshots[1]);
-        const size = ask(eager, { kind: 'size' }) as Record<string, unknown>;
-        expect(sizeOf(lazy)).toEqual({ ...size, bytes: 0 });
-      }),
-      { numRuns: 150 },
-    );
-  });
-
   it('has the same announcements, whatever their order was', () => {
     const announce = (name: string): KvRequest => ({
       kind: 'announce',
@@ -290,33 +202,6 @@ describe('a snapshot', () => {
     expect(size(machine)).toMatchObject({ isSwept: false });
     held.close();
     expect(size(machine)).toMatchObject({ isSwept: true });
-  });
-});
-
-describe('a planted fault is found:', () => {
-  afterEach(() => vi.restoreAllMocks());
-  /** The seed finds both faults within ten runs. */
-  const once = { numRuns: 2000, seed: 7, endOnFailure: true };
-  const isFound = () => fc.check(fc.property(history, restoredGoesTheSameWay), once).failed;
-
-  it('a snapshot that begins with its first chunk', () => {
-    const { snapshot } = KeyValueMachine.prototype;
-    vi.spyOn(KeyValueMachine.prototype, 'snapshot').mockImplementation(function late(this: KeyValueMachine) {
-      let source: SnapshotSource | undefined;
-      const taken = () => {
-        source ??= snapshot.call(this);
-        return source;
-      };
-      return { next: () => taken().next(), close: () => source?.close() };
-    });
-
-    expect(isFound()).toBe(true);
-  });
-
-  it('a snapshot that does not hold its versions', () => {
-    vi.spyOn(StoreHolds.prototype, 'take').mockImplementation(() => undefined);
-
-    expect(isFound()).toBe(true);
   });
 });
 

@@ -1,5 +1,4 @@
-/** Watchers of the store: every event of their range, once, in order, and whole revisions at a time. */
-import fc from 'fast-check';
+/** What watchers cost, and what they retain. `swarm/` compares their events with a model. */
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
@@ -7,66 +6,7 @@ import type { KvCommand } from '../../../runtime/store/requests.ts';
 import type { WatchedRange } from '../../../runtime/store/watch/change-reader.ts';
 import type { Watcher } from '../../../runtime/store/watch/watchers.ts';
 import { WorkMeter } from '../../../runtime/store/work-meter.ts';
-import { answerTo, compact, del, key, put, txn } from './kv-driver.ts';
-import { WatchedHistory } from './watched-history.ts';
-
-const name = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), minLength: 1, maxLength: 2 });
-const value = fc.string({ maxLength: 2 });
-const rangeEnd = fc.constantFrom('', '\0', 'b', 'ba', 'c');
-
-const anyPut = fc.tuple(name, value).map(([name, value]) => put(name, value));
-const anyDeletion = fc.tuple(name, rangeEnd).map(([name, end]) => del(name, { rangeEnd: key(end) }));
-/** Puts of different keys, and a deletion of others. */
-const anyTxn = fc
-  .tuple(fc.uniqueArray(fc.constantFrom('a', 'aa', 'ab', 'b'), { maxLength: 3 }), value)
-  .map(([names, value]) =>
-    txn([], [...names.map((each) => put(each, value)), del('ba', { rangeEnd: key('d') })]),
-  );
-
-const step = fc.oneof(
-  {
-    weight: 8,
-    arbitrary: fc.record({ do: fc.constant('apply'), command: fc.oneof(anyPut, anyDeletion, anyTxn) }),
-  },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('compact'), back: fc.nat(4) }) },
-  {
-    weight: 3,
-    arbitrary: fc.record({ do: fc.constant('watch'), name, rangeEnd, back: fc.integer({ min: -2, max: 8 }) }),
-  },
-  { weight: 6, arbitrary: fc.record({ do: fc.constant('read'), at: fc.nat(5), slices: fc.nat(4) }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('resume'), at: fc.nat(5) }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('wait'), ms: fc.constantFrom(100, 1000, 2000) }) },
-  { weight: 1, arbitrary: fc.constant({ do: 'restore' }) },
-) as fc.Arbitrary<Parameters<WatchedHistory['take']>[0]>;
-const steps = fc.array(step, { maxLength: 80, size: 'max' });
-
-describe('each watcher reads exactly the events of its range, in order and in whole revisions', () => {
-  it('whatever is put, deleted or compacted, however slowly it reads, and wherever it resumes', () => {
-    fc.assert(
-      fc.property(steps, (steps) => {
-        const history = new WatchedHistory();
-
-        for (const each of steps) history.take(each);
-
-        history.finish();
-      }),
-      { numRuns: 1000 },
-    );
-  });
-
-  it('and a planted fault is found: a watcher that resumes one revision too late', () => {
-    const { failed } = fc.check(
-      fc.property(steps, (steps) => {
-        const history = new WatchedHistory({ resumesAfter: 2 });
-        for (const each of steps) history.take(each);
-        history.finish();
-      }),
-      { numRuns: 1000 },
-    );
-
-    expect(failed).toBe(true);
-  });
-});
+import { answerTo, compact, del, key, put } from './kv-driver.ts';
 
 describe('a watcher that waits', () => {
   const all = {

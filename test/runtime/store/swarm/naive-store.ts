@@ -1,6 +1,6 @@
 /** A simple model of the store, to compare with: a sorted list of pairs for each revision. */
 
-import type { ByteString } from '../../../runtime/store/byte-string.ts';
+import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import type {
   Comparison,
   DeleteRangeRequest,
@@ -10,8 +10,8 @@ import type {
   PutRequest,
   RangeRequest,
   TxnRequest,
-} from '../../../runtime/store/requests.ts';
-import type { KeyValue, KvResult, OperationResult, Rejection } from '../../../runtime/store/results.ts';
+} from '../../../../runtime/store/requests.ts';
+import type { KeyValue, KvResult, OperationResult, Rejection } from '../../../../runtime/store/results.ts';
 
 type Pairs = readonly KeyValue[];
 class Refused {
@@ -21,21 +21,29 @@ class Refused {
   }
 }
 
+/** A put, or a deletion if it has no pair. */
+export interface Change {
+  readonly revision: number;
+  readonly key: ByteString;
+  readonly pair?: KeyValue;
+}
+
 export class NaiveStore {
+  /** All changes, in the order of their operations. */
+  readonly changes: Change[] = [];
+  /** The TTL of each lease. */
+  readonly leases = new Map<bigint, number>();
+  compactRevision = -1;
   /** The pairs at each revision. Existing states never change. */
   #states: Pairs[] = [[], []];
-  #compacted = -1;
-  readonly #leases = new Map<bigint, number>();
   #expiryToken = 0;
 
-  /** Executes a request completely, or not at all. */
+  /** Executes a request completely, or not at all: every check precedes the first change. */
   execute(request: KvRequest): KvResult {
-    const before = [...this.#states];
     try {
       return this.#execute(request);
     } catch (thrown) {
       if (!(thrown instanceof Refused)) throw thrown;
-      this.#states = before;
       return { kind: 'refused', refusal: thrown.refusal };
     }
   }
@@ -44,19 +52,19 @@ export class NaiveStore {
     return this.#states.length - 1;
   }
 
-  /** The keys and all readable versions, as one string. */
-  visibleHistory(revision: number): string {
-    const from = Math.max(1, this.#compacted);
-    return JSON.stringify(this.#states.slice(from, revision + 1), (_, field) =>
-      typeof field === 'bigint' ? String(field) : field,
-    );
+  pairAt(key: ByteString, revision = this.revision): KeyValue | undefined {
+    return this.#states[revision]?.find((pair) => pair.key === key);
+  }
+
+  addRevisions(count: number): void {
+    this.#states.push(...new Array<Pairs>(count).fill(this.#now));
   }
 
   #execute(request: KvRequest): KvResult {
     if (request.kind === 'compact') {
-      if (request.revision <= this.#compacted) throw new Refused('compacted');
+      if (request.revision <= this.compactRevision) throw new Refused('compacted');
       if (request.revision > this.revision) throw new Refused('futureRevision');
-      this.#compacted = request.revision;
+      this.compactRevision = request.revision;
       return { kind: 'done', revision: this.revision };
     }
     const aboutLease = this.#lease(request);
@@ -72,25 +80,25 @@ export class NaiveStore {
     const next = '' as ByteString;
     switch (request.kind) {
       case 'grantLease':
-        if (this.#leases.has(request.id)) throw new Refused('leaseExists');
-        this.#leases.set(request.id, request.ttl);
+        if (this.leases.has(request.id)) throw new Refused('leaseExists');
+        this.leases.set(request.id, request.ttl);
         return { kind: 'done', revision };
       case 'revokeLease': {
         if (![0, this.#expiryToken].includes(request.expiryToken)) throw new Refused('outdatedToken');
-        if (!this.#leases.delete(request.id)) throw new Refused('leaseNotFound');
-        const kept = this.#now.filter(({ lease }) => lease !== request.id);
-        if (kept.length < this.#now.length) this.#states.push(kept);
+        if (!this.leases.delete(request.id)) throw new Refused('leaseNotFound');
+        this.#delete(({ lease }) => lease === request.id, revision + 1);
         return { kind: 'done', revision: this.revision };
       }
       case 'takeExpiryToken':
         this.#expiryToken += 1;
         return { kind: 'expiryToken', revision, token: this.#expiryToken };
       case 'lease': {
-        const keys = this.#now.filter(({ lease }) => lease === request.id).map(({ key }) => key);
-        return { kind: 'lease', revision, ttl: this.#leases.get(request.id) ?? 0, keys, next };
+        const attached = this.#now.filter(({ key, lease }) => lease === request.id && key >= request.from);
+        const keys = attached.map(({ key }) => key);
+        return { kind: 'lease', revision, ttl: this.leases.get(request.id) ?? 0, keys, next };
       }
       case 'leases':
-        return { kind: 'leases', revision, ids: [1n, -1n].filter((id) => this.#leases.has(id)), next };
+        return { kind: 'leases', revision, ids: [...this.leases.keys()].sort(asUnsigned), next };
       default:
         return undefined;
     }
@@ -114,14 +122,15 @@ export class NaiveStore {
 
   #checkPut({ key, ignoreValue, ignoreLease, lease }: PutRequest, atFirst: Pairs, inTxn: boolean): void {
     const lacksKey = (ignoreValue || ignoreLease) && !atFirst.some((pair) => pair.key === key);
-    const lacksLease = lease !== 0n && !this.#leases.has(lease);
+    const lacksLease = lease !== 0n && !this.leases.has(lease);
     if (lacksKey && (inTxn || !lacksLease)) throw new Refused('keyNotFound');
     if (lacksLease) throw new Refused('leaseNotFound');
   }
 
   #checkRange({ revision }: RangeRequest, inTxn: boolean): void {
     if (revision > this.revision) throw new Refused('futureRevision');
-    if ((inTxn ? revision !== 0 : revision > 0) && revision < this.#compacted) throw new Refused('compacted');
+    if ((inTxn ? revision !== 0 : revision > 0) && revision < this.compactRevision)
+      throw new Refused('compacted');
   }
 
   #operation(request: Operation, base: number, atFirst: Pairs): OperationResult {
@@ -143,17 +152,23 @@ export class NaiveStore {
     const version = (old?.version ?? 0) + 1;
     const lease = request.ignoreLease && old !== undefined ? old.lease : request.lease;
     const pair = { key: request.key, value, createRevision, modRevision: revision, version, lease };
+    this.changes.push({ revision, key: request.key, pair });
     const others = now.filter((other) => other !== old);
     this.#states[revision] = [...others, pair].sort((left, right) => (left.key < right.key ? -1 : 1));
     return { kind: 'put', revision, prevKv: request.prevKv ? old : undefined };
   }
 
   #deleteRange(request: DeleteRangeRequest, base: number): OperationResult {
-    const now = this.#now;
-    const found = now.filter((pair) => means(request, pair));
-    if (found.length > 0) this.#states[base + 1] = now.filter((pair) => !means(request, pair));
+    const found = this.#delete((pair) => means(request, pair), base + 1);
     const prevKvs = request.prevKv ? found : [];
     return { kind: 'deleteRange', revision: this.revision, deleted: found.length, prevKvs };
+  }
+
+  #delete(isDeleted: (pair: KeyValue) => boolean, revision: number): KeyValue[] {
+    const found = this.#now.filter(isDeleted);
+    for (const { key } of found) this.changes.push({ revision, key });
+    if (found.length > 0) this.#states[revision] = this.#now.filter((pair) => !isDeleted(pair));
+    return found;
   }
 
   #range(request: RangeRequest): OperationResult {
@@ -162,17 +177,29 @@ export class NaiveStore {
     const found = (this.#states[at] as Pairs).filter((pair) => means(request, pair));
     const count = found.length;
     if (request.countOnly) return { kind: 'range', revision, kvs: [], more: false, count };
-    const within = found.filter(({ modRevision }) => modRevision >= request.minModRevision);
-    const sign = request.sortOrder === 'descend' ? -1 : 1;
-    if (request.sortTarget === 'mod' && request.sortOrder !== 'none') {
-      within.sort((left, right) => sign * (left.modRevision - right.modRevision));
-    } else if (sign < 0) {
-      within.reverse();
-    }
+    const within = arranged(request, found);
     const more = request.limit > 0 && within.length > request.limit;
-    const kvs = more ? within.slice(0, request.limit) : within;
+    const page = more ? within.slice(0, request.limit) : within;
+    const kvs = request.keysOnly ? page.map((pair) => ({ ...pair, value: nothing.value })) : page;
     return { kind: 'range', revision, kvs, more, count };
   }
+}
+
+/** Filters and sorts pairs that are in key order. Ties stay in that order. */
+function arranged(request: RangeRequest, pairs: KeyValue[]): KeyValue[] {
+  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision, limit } = request;
+  const hasBounds = minModRevision || maxModRevision || minCreateRevision || maxCreateRevision;
+  // Without an order or a bound, etcd reads only one pair beyond the limit, and sorts those.
+  const isCut = request.sortOrder === 'none' && !hasBounds && limit > 0;
+  const sign = request.sortOrder === 'descend' ? -1 : 1;
+  const rankOf = (pair: KeyValue) =>
+    request.sortTarget === 'key' ? pair.key : targetsOf(pair)[request.sortTarget];
+  return (isCut ? pairs.slice(0, limit + 1) : pairs)
+    .filter(({ modRevision: mod }) => mod >= minModRevision && mod <= (maxModRevision || mod))
+    .filter(
+      ({ createRevision: create }) => create >= minCreateRevision && create <= (maxCreateRevision || create),
+    )
+    .sort((one, other) => sign * (Number(rankOf(one) > rankOf(other)) - Number(rankOf(one) < rankOf(other))));
 }
 
 /** The operations that will be executed, also those of nested transactions. */
@@ -186,20 +213,25 @@ function sideOf({ comparisons, success, failure }: TxnRequest, atFirst: Pairs): 
   return comparisons.every((comparison) => holds(comparison, atFirst)) ? success : failure;
 }
 
+const asUnsigned = (one: bigint, other: bigint) =>
+  Number(BigInt.asUintN(64, one) - BigInt.asUintN(64, other));
+
 const nothing = { modRevision: 0, createRevision: 0, version: 0, lease: 0n, value: new Uint8Array(0) };
+
+/** What ranges sort by, and transactions compare. */
+const targetsOf = (pair: Omit<KeyValue, 'key'>) => ({
+  create: pair.createRevision,
+  mod: pair.modRevision,
+  version: pair.version,
+  lease: Number(pair.lease),
+  value: Buffer.from(pair.value).toString('latin1'),
+});
 
 function holds(comparison: Comparison, pairs: Pairs): boolean {
   const found: Omit<KeyValue, 'key'>[] = pairs.filter((pair) => means(comparison, pair));
   if (found.length === 0 && comparison.target === 'value') return false;
   return (found.length === 0 ? [nothing] : found).every((pair) => {
-    const { create, mod, version, lease, value } = {
-      create: pair.createRevision,
-      mod: pair.modRevision,
-      version: pair.version,
-      lease: Number(pair.lease),
-      value: Buffer.from(pair.value).toString('latin1'),
-    };
-    const actual = { create, mod, version, lease, value }[comparison.target];
+    const actual = targetsOf(pair)[comparison.target];
     const wanted =
       comparison.target === 'value'
         ? Buffer.from(comparison.value).toString('latin1')
@@ -210,7 +242,7 @@ function holds(comparison: Comparison, pairs: Pairs): boolean {
   });
 }
 
-function means({ key, rangeEnd }: Partial<KeyRange> & { key: string }, pair: KeyValue): boolean {
+export function means({ key, rangeEnd }: KeyRange, pair: { key: ByteString }): boolean {
   if (!rangeEnd) return pair.key === key;
   return pair.key >= key && (rangeEnd === '\0' || pair.key < rangeEnd);
 }

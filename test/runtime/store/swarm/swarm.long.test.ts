@@ -1,0 +1,3 @@
+/** Runs more seeds. */
+
+import './swarm.system.test.ts';

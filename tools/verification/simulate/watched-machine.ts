@@ -5,6 +5,7 @@
 
 import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
 import type { SnapshotSink, SnapshotSource, StateMachine } from '../../../runtime/raft/state-machine.ts';
+import { STORE_VERSION } from '../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { AppliedCommands } from './applied-commands.ts';
@@ -53,7 +54,10 @@ export class WatchedMachine implements StateMachine {
   }
 
   get store(): KeyValueMachine {
-    this.#store ??= new KeyValueMachine();
+    if (this.#store === null) {
+      this.#store = new KeyValueMachine();
+      this.#store.onVersion(STORE_VERSION);
+    }
     return this.#store;
   }
 

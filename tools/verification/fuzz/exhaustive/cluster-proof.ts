@@ -10,10 +10,9 @@ import { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
 import type { StateMachine } from '../../../../runtime/raft/state-machine.ts';
 import { MemoryNetwork } from '../../../../runtime/raft/transport/memory-transport.ts';
-import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { SeededRandom } from '../../../lib/seeded-random.ts';
-import { put } from '../key-value-requests.ts';
+import { machineAt, put } from '../key-value-requests.ts';
 import { MemoryFileSystem } from '../memory-file-system.ts';
 import { mustHold } from '../target.ts';
 import { directory, type Files, storageOn, voters, writeLog } from '../written-log.ts';
@@ -23,7 +22,7 @@ import { damaged, describeDamage, type Subject } from './subject.ts';
 /** The real key-value store, which here also records the commands that it applies. */
 class Journal implements StateMachine {
   readonly commands: string[] = [];
-  readonly #machine = new KeyValueMachine();
+  readonly #machine = machineAt();
 
   apply(command: Uint8Array): Uint8Array {
     this.commands.push(Buffer.from(command).toString('hex'));

@@ -15,7 +15,7 @@ import {
   PutResponseSchema,
   RangeRequestSchema,
 } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
-import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
+import { machineAt } from '../key-value-requests.ts';
 import { type FuzzTarget, mustHold, type Verdict } from '../target.ts';
 
 const MAX_REQUEST_BYTES = 64 * 1024;
@@ -50,7 +50,7 @@ class Response extends EventEmitter {
 
 /** A backend without Raft, which applies commands at once to an initially empty store. */
 function servedNode(): EtcdBackend {
-  const machine = new KeyValueMachine();
+  const machine = machineAt();
   return {
     propose: (command) => Promise.resolve(machine.apply(command)),
     read: (query) => Promise.resolve(machine.query(query)),

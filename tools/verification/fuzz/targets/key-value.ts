@@ -1,11 +1,11 @@
 /** The encoding of the commands, queries and responses of the key-value store. */
 
-import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
+import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { decodeCommand, decodeQuery, encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';
 import { decodeResult, encodeResult } from '../../../../runtime/store/result-encoding.ts';
 import type { KeyValue, KvResult } from '../../../../runtime/store/results.ts';
-import { deleteRange, keyOf, put, range } from '../key-value-requests.ts';
+import { deleteRange, keyOf, machineAt, put, range } from '../key-value-requests.ts';
 import { type FuzzTarget, mustEqualBytes, mustHold, type Verdict } from '../target.ts';
 
 const value = new TextEncoder().encode('value');
@@ -46,11 +46,12 @@ const responses: readonly KvResult[] = [
 
 /** The store must return a decodable response to any input, and must not modify the input. */
 function checkMachine(input: Uint8Array, request: KvRequest | undefined): Verdict {
-  const machine = new KeyValueMachine();
-  machine.apply(encodeRequest(put('key', value)));
   const before = input.slice();
-  for (const bytes of [machine.apply(input), machine.query(input)])
-    mustHold(decodeResult(bytes) !== undefined, 'The response of the state machine cannot be decoded.');
+  for (const machine of [machineAt(1), machineAt(STORE_VERSION)]) {
+    machine.apply(encodeRequest(put('key', value)));
+    for (const bytes of [machine.apply(input), machine.query(input)])
+      mustHold(decodeResult(bytes) !== undefined, 'The response of the state machine cannot be decoded.');
+  }
   mustEqualBytes(input, before, 'The state machine modified its input.');
   if (request === undefined) return 'refused';
   mustEqualBytes(encodeRequest(request), input, 'The input does not round-trip.');

@@ -2,7 +2,8 @@
 
 import { DamagedSnapshotError } from '../../../../runtime/base/errors.ts';
 import { zlibChecksum } from '../../../../runtime/node/base/zlib-checksum.ts';
-import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
+import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
+import type { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';
 import {
@@ -11,10 +12,10 @@ import {
   PREFACE,
   SECTION_HEAD_BYTES,
 } from '../../../../runtime/store/snapshot-format.ts';
-import { deleteRange, keyOf, put } from '../key-value-requests.ts';
+import { deleteRange, keyOf, machineAt, put } from '../key-value-requests.ts';
 import { type FuzzTarget, mustEqualBytes, mustHold, type Verdict } from '../target.ts';
 
-const newMachine = () => new KeyValueMachine({ checksum: zlibChecksum });
+const newMachine = () => machineAt(STORE_VERSION, { checksum: zlibChecksum });
 const value = new TextEncoder().encode('value');
 const long = new Uint8Array(70_000).fill(0x61);
 
@@ -28,12 +29,23 @@ const announcements: readonly KvRequest[] = [
   { kind: 'announce', member: keyOf('n1'), name: keyOf('a'), clientUrls: [] },
 ];
 const changes = [put('a', value), put('b', value), put('a', value), deleteRange('b'), put('b\0', value)];
+const outOfOrder: KvRequest = {
+  kind: 'txn',
+  comparisons: [],
+  success: [put('b', value), put('a', value)],
+  failure: [],
+};
 const histories: readonly (readonly KvRequest[])[] = [
   [],
   [put('a', value)],
   [...announcements, ...changes],
   [...changes, { kind: 'compact', revision: 4 }, deleteRange('a', { rangeEnd: keyOf('\0') })],
   [put('a', long), put('a', long), put('b', value)],
+  // The items of formats 2 to 5.
+  [put('a', value), { kind: 'alarm', action: 'activate', member: 1n }],
+  [{ kind: 'grantLease', id: 7n, ttl: 5 }, put('a', value, { lease: 7n })],
+  [{ kind: 'auth', change: { action: 'addUser', user: keyOf('ann'), password: value } }],
+  [...changes, { kind: 'compact', revision: 5 }, outOfOrder],
 ];
 
 function snapshotOf(machine: KeyValueMachine): Uint8Array {

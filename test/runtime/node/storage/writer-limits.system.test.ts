@@ -25,6 +25,7 @@ import { type EntryCodec, sealedEntryCodec } from '../../../../runtime/raft/stor
 import { MemoryNetwork } from '../../../../runtime/raft/transport/memory-transport.ts';
 import { snapshotBlobs } from '../../../../runtime/server/api/etcd/services/snapshot-blobs.ts';
 import { snapshotStatus } from '../../../../runtime/server/snapshot-files/snapshot-status.ts';
+import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
@@ -208,6 +209,7 @@ it('every backup can be read, whatever its length and the sizes of its keys and 
   await fc.assert(
     fc.asyncProperty(puts, async (written) => {
       const machine = new KeyValueMachine({ checksum: zlibChecksum });
+      machine.onVersion(STORE_VERSION);
       for (const [at, { bytes, isInKey }] of written.entries()) {
         const long = String(at).repeat(bytes);
         machine.apply(encodeRequest(isInKey ? put(long, '') : put(String(at), long)));

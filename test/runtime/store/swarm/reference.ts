@@ -21,6 +21,8 @@ export class Machine extends KeyValueMachine {
       if (entry.kind === 'skipRevisions') store.skipRevisions(entry.count);
       else store.raiseRevision(store.revision + entry.count);
     });
+    // The product skips revisions only before a snapshot, whose end starts the sweep.
+    if (entry.kind === 'skipRevisions') this.snapshot().close();
   }
 
   currentStore(): KeyValueStore {

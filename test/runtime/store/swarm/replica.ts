@@ -99,7 +99,6 @@ export class Replica {
     this.backlog = this.log.slice(reference.log.length);
     this.command = undefined;
     this.reference = reference;
-    this.machine.onVersion(reference.version);
   }
 
   /** A few requests lack the caller that they need, or have one that they do not need. */

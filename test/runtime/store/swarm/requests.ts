@@ -157,7 +157,7 @@ export function randomRequests(random: SeededRandom, reference: () => Reference)
     alarm: () => ({
       kind: 'alarm',
       action: random.chance(0.15) ? 'activate' : 'deactivate',
-      member: leaseId() & 1n,
+      member: random.pick([0n, 1n]),
     }),
     grantLease: () => grant(leaseId(), random.between(1, 9)),
     revokeLease: () => revoke(leaseId(), random.pick([0, expiryToken()])),

@@ -59,10 +59,13 @@ const operations = {
     if (random.chance(0.3) && tasks.delete(task)) task.return();
   },
   passTime: ({ random, clock }) => clock.advance(random.pick([100, 700])),
-  fillOrFreeDisk: ({ random, files }) => files && Object.assign(files, { isFull: random.chance(0.2) }),
+  fillOrFreeDisk: ({ random, files }) => {
+    if (files !== undefined) files.isFull = random.chance(0.2);
+  },
 } satisfies Record<string, Operation>;
 
-const ESSENTIAL = { applyInSlices: 16, continueTask: 12, continueCommand: 4, runDeferred: 4, readGetters: 2 };
+/** The weights of the operations without which a run would make no progress. */
+const ESSENTIAL = { applyInSlices: 16, continueTask: 12, continueCommand: 4, runDeferred: 4 };
 
 export async function run(seed: number, trace: Trace): Promise<void> {
   // A `catch` in the store may hide a failed assertion. This bundle has its own set of listeners.
@@ -80,16 +83,22 @@ export async function run(seed: number, trace: Trace): Promise<void> {
   }
   await drain(replica);
 
+  await assertSameState(replica);
+  assert.deepEqual(failedAssertions, []);
+}
+
+async function assertSameState(replica: Replica): Promise<void> {
   const { machine, reference, store, files } = replica;
+  const { twin } = reference;
+  assert.equal(machine.indexBytes, twin.indexBytes, 'Compacted versions are not freed.');
+  assert.equal(machine.bytesInUse, twin.bytesInUse, 'Compacted values are not freed.');
+  // `dataBytes` counts old values on the disk as live data.
+  if (files === undefined) assert.equal(machine.dataBytes, twin.dataBytes);
   assertSameHistory(machine, reference);
-  assert.deepEqual(wholeOf(machine.snapshot()), wholeOf(reference.twin.snapshot()));
+  assert.deepEqual(wholeOf(machine.snapshot()), wholeOf(twin.snapshot()));
+  // A put may leave a chunk to be evacuated. That waits for the next sweep, which closing a snapshot starts.
   await drain(replica);
   assert(store.isSwept, 'The sweep has stopped.');
-  assert.equal(machine.indexBytes, reference.twin.indexBytes);
-  assert.equal(machine.bytesInUse, reference.twin.bytesInUse);
-  // `dataBytes` counts old values on the disk as live data.
-  if (files === undefined) assert.equal(machine.dataBytes, reference.twin.dataBytes);
-  assert.deepEqual(failedAssertions, []);
 }
 
 function start({ tasks }: Replica, task: Steps): void {

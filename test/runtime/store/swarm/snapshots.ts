@@ -20,10 +20,10 @@ export function* saveAndRestore(replica: Replica, method: 'snapshot' | 'backup')
 
   const reference = new Reference(log);
   const restored = replica.newMachine();
+  restored.onVersion(reference.version);
   const sink = restored.restore();
   yield* writeChunks(replica, sink, bytes);
   sink.finish();
-  restored.onVersion(reference.version);
 
   assertSameHistory(restored, reference);
   assert(bytes.equals(wholeOf(open(reference.twin))), `The twin has another ${method}.`);
@@ -46,6 +46,7 @@ export function* installSnapshot(replica: Replica): Steps {
   replica.trace(`install ${leader.log.length} entries`, replica.backlog);
   sink.finish();
   replica.command?.work.abandon();
+  if (leader.version > replica.reference.version) replica.machine.onVersion(leader.version);
   replica.rewindTo(leader);
 }
 

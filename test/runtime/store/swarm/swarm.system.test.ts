@@ -28,6 +28,8 @@ it('the store behaves like its model, whatever is interleaved, and all its membe
   }
 
   for (const [seed, cause] of failures) {
+    // Vitest hides the stack frames of the bundle.
+    trace('fails', cause);
     const replay = `SWARM_SEEDS=${seed} npx vitest run test/runtime/store/swarm/swarm.system.test.ts`;
     throw new Error(`${failures.size} seeds fail: ${[...failures.keys()]}. Replay the first: ${replay}`, {
       cause,

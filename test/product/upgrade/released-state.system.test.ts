@@ -38,11 +38,13 @@ const bothMachines = () => [NodeMachine, Released].map((Machine) => new Machine(
 const snapshotOf = (machine: { readonly snapshot?: () => SnapshotSource }) =>
   wholeOf((machine as Required<typeof machine>).snapshot());
 
+/** That commit has no typed machines. */
+const sharedCommand = anyCommand.filter(({ kind }) => kind !== 'call');
 const hint = 'Both versions must apply a command in the same way. See docs/internals/versions.md.';
 
 it('the key-value store has the same state as that of commit 81d82b8 after the same commands', () => {
   fc.assert(
-    fc.property(fc.array(anyCommand, { maxLength: 40, size: 'max' }), (requests) => {
+    fc.property(fc.array(sharedCommand, { maxLength: 40, size: 'max' }), (requests) => {
       const stores = bothMachines().map(({ localStore }) => localStore);
       for (const request of requests) for (const store of stores) store.apply(encodeRequest(request));
 

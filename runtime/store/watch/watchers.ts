@@ -123,6 +123,8 @@ export class Watchers {
     this.#reader.forget();
     if (this.#index.size === 0) this.#changes = undefined;
     else if (!this.#isBehind) this.#dispatch();
+    // A cursor keeps its changes. Without one, a compaction could drop them before the dispatch continues.
+    else this.#changes ??= this.#options.store().changesFrom(this.#through + 1);
   }
 
   /**

@@ -141,6 +141,31 @@ describe('a watcher that waits', () => {
     });
   });
 
+  it('is woken for a change that is compacted before the dispatch continues', () => {
+    const later: (() => void)[] = [];
+    const machine = new KeyValueMachine({ later: (work) => later.push(work) });
+    const first = machine.watchers.open(all, 2, () => undefined);
+    for (let at = 0; at < 1500; at++) answerTo(machine, put(`${at}`));
+    // The dispatch of this deletion is deferred, and loses its cursor with the last watcher.
+    answerTo(machine, del('\0', { rangeEnd: key('\0') }));
+    first.close();
+    answerTo(machine, put('other'));
+    const watcher = machine.watchers.open(
+      { ...all, key: key('a'), rangeEnd: key('') },
+      1504,
+      () => undefined,
+    );
+    readAll(watcher);
+
+    answerTo(machine, put('a'));
+    for (let at = 0; at < 1500; at++) answerTo(machine, put('other'));
+    answerTo(machine, compact(3004));
+    for (let at = 0; at < 400; at++) answerTo(machine, put('other'));
+    while (later.length > 0) later.shift()?.();
+
+    expect([watcher.isWaiting, watcher.next]).toEqual([false, 1504]);
+  });
+
   it('costs nothing when it is closed', () => {
     const machine = new KeyValueMachine();
     const told: Watcher[] = [];

@@ -12,6 +12,7 @@ import type { ApiServerOptions } from '../../../../runtime/server/api/api-server
 import { compareAndSwapIn } from '../../../../runtime/server/api/etcd/fast-requests.ts';
 import { txnRequestOf } from '../../../../runtime/server/api/etcd/request-translation.ts';
 import { Compare_CompareTarget, TxnRequestSchema } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
+import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';
@@ -129,6 +130,7 @@ it('both paths of the store agree on transactions that differ from a swap in one
     states.flatMap((state) =>
       txns.map((request) => {
         const machine = new KeyValueMachine();
+        machine.onVersion(STORE_VERSION);
         for (const earlier of [grant(7n), ...state]) machine.apply(encodeRequest(earlier));
         const result = machine[method](encodeRequest(request));
         return [

@@ -4,6 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LeaseExpiry } from '../../../../runtime/server/backend/lease-expiry.ts';
+import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvRequest } from '../../../../runtime/store/requests.ts';
@@ -39,6 +40,7 @@ class LeasedCluster extends NodeCluster {
   override async start(): Promise<void> {
     for (const id of names) {
       const machine = new KeyValueMachine();
+      machine.onVersion(STORE_VERSION);
       await this.startNode(id, { stateMachine: machine });
       const node = this.node(id);
       const idOf = (name: string | null) => (name === null ? null : BigInt(name.slice(1)));

@@ -11,6 +11,7 @@ import { NO_WATCHER, type WatchResult } from '../../../../runtime/server/api/etc
 import { CUT_OFF, WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../../../runtime/server/api/etcd/watch/work-turns.ts';
 import type { CallMemory } from '../../../../runtime/server/http2/call-memory.ts';
+import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { wholeOf, writeAll } from '../../contracts/snapshot-pieces.ts';
 import { answerTo, compact, del, key, put } from '../../store/kv-driver.ts';
@@ -41,6 +42,10 @@ class Client {
   #isTaking = false;
   readonly #arrived: WatchResult[] = [];
   readonly answers: WatchResult[] = [];
+
+  constructor() {
+    this.#machine.onVersion(STORE_VERSION);
+  }
 
   put(name: string): void {
     answerTo(this.#machine, put(name, 'new'));

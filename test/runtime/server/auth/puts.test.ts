@@ -3,7 +3,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Caller, callerPrefix } from '../../../../runtime/store/auth/caller.ts';
 import { put } from '../../../../runtime/store/build-requests.ts';
-import { KeyValueMachine, WITH_USERS } from '../../../../runtime/store/key-value-machine.ts';
+import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
+import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { PutEncoder } from '../../../../runtime/store/plain-put.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { TxnRequest } from '../../../../runtime/store/requests.ts';
@@ -48,7 +49,7 @@ it('a plain put requires the same permissions as one in a transaction', () => {
 /** `root` may do everything, `ann` may write from b to d, and `eve` may do nothing. */
 function machineWithUsers(): KeyValueMachine {
   const machine = new KeyValueMachine();
-  machine.onVersion(WITH_USERS);
+  machine.onVersion(STORE_VERSION);
   const permission = { type: 'write', key: key('b'), rangeEnd: key('d') } as const;
   for (const change of [
     ...['root', 'ann', 'eve'].map(

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { assertionListeners } from '../../../../runtime/base/assert.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { KeyValueStore } from '../../../../runtime/store/key-value-store.ts';
+import { LargeRevision } from '../../../../runtime/store/watch/change-reader.ts';
 import { Watcher, Watchers } from '../../../../runtime/store/watch/watchers.ts';
 import type { Steps } from '../../../../runtime/store/work-meter.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
@@ -16,7 +17,7 @@ import { assertSameHistory, installSnapshot, saveAndRestore } from './snapshots.
 import { watch } from './watchers.ts';
 
 /** The seeds together must call every method and getter of these. */
-export const COVERED_CLASSES = [KeyValueMachine, KeyValueStore, Watchers, Watcher];
+export const COVERED_CLASSES = [KeyValueMachine, KeyValueStore, Watchers, Watcher, LargeRevision];
 
 const MAX_TASKS = 8;
 

@@ -1,6 +1,11 @@
 /** A watcher reads every event of its range once, in order, and in whole revisions, however slow it is. */
 import assert from 'node:assert/strict';
-import type { EventBatch, WatchedRange } from '../../../../runtime/store/watch/change-reader.ts';
+import type {
+  EventBatch,
+  KeyEvent,
+  LargeRevision,
+  WatchedRange,
+} from '../../../../runtime/store/watch/change-reader.ts';
 import type { Watcher } from '../../../../runtime/store/watch/watchers.ts';
 import { type Steps, WorkMeter } from '../../../../runtime/store/work-meter.ts';
 import { key } from '../kv-driver.ts';
@@ -54,7 +59,10 @@ export function assertSameEvents({ watchers }: Machine, reference: Reference): v
   const watcher = watchers.open(range, Math.max(1, watchers.firstWatchable), () => undefined);
   while (!watcher.isWaiting) {
     const from = watcher.next;
-    const { value: batch } = readBatch(watcher, new WorkMeter(Number.POSITIVE_INFINITY)).next();
+    const steps = readBatch(watcher, new WorkMeter(Number.POSITIVE_INFINITY));
+    let step = steps.next();
+    while (!step.done) step = steps.next();
+    const batch = step.value;
     assert(batch, `Revision ${from} is watchable, but a watcher cannot read it.`);
     assertBatch(batch, from, range, reference);
   }
@@ -68,7 +76,28 @@ function* readBatch(watcher: Watcher, meter: WorkMeter, until?: number): Steps<E
   for (const steps = watcher.read(meter, until); ; yield) {
     meter.refill();
     const step = steps.next();
-    if (step.done) return step.value;
+    if (!step.done) continue;
+    if (step.value?.isLargeNext !== true) return step.value;
+    // Twice, as for a response that begins with its length.
+    const large = watcher.readLarge();
+    const isMeasured = (yield* readPieces(large, meter)) !== undefined;
+    if (isMeasured) large.rewind();
+    const events = isMeasured ? yield* readPieces(large, meter) : undefined;
+    if (events === undefined) return yield* readBatch(watcher, meter, until);
+    watcher.pass(large);
+    return { events, through: large.revision };
+  }
+}
+
+/** Returns undefined if the rest of the revision is lost meanwhile. */
+function* readPieces(large: LargeRevision, meter: WorkMeter): Steps<KeyEvent[] | undefined> {
+  for (const events: KeyEvent[] = []; ; yield) {
+    meter.refill();
+    readGetters(large);
+    const piece = large.next(meter);
+    if (piece === undefined) return undefined;
+    events.push(...piece);
+    if (large.isRead) return events;
   }
 }
 

@@ -110,7 +110,11 @@ function check(input: Uint8Array, restoreBy: Restore): Verdict {
     mustEqualBytes(snapshotOf(machine), before, 'A rejected snapshot changed the state.');
     return 'refused';
   }
-  mustEqualBytes(snapshotOf(machine), input, 'The input does not round-trip.');
+  const written = snapshotOf(machine);
+  // A restore completes a list that has lost its start. The result must round-trip.
+  if (machine.incompleteRevision !== undefined) restore(machine, written);
+  const expected = machine.incompleteRevision === undefined ? input : snapshotOf(machine);
+  mustEqualBytes(written, expected, 'The input does not round-trip.');
   return 'accepted';
 }
 

@@ -1,4 +1,4 @@
-/** Stands in for a StoreBuilder while a new snapshot is read back. It keeps no values, and few keys. */
+/** Replaces the StoreBuilder while a new snapshot is read back. It keeps no values, and few keys. */
 import { UnreadableSnapshotError } from '../base/errors.ts';
 import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 import { ListedRevisions } from './change-history.ts';

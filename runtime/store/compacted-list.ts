@@ -3,7 +3,7 @@ import { type ByteString, EMPTY_KEY } from './byte-string.ts';
 import type { ListedChange } from './change-history.ts';
 
 /**
- * The first change in a list that has lost its start. No real key is empty, so no watcher gets this deletion.
+ * The first change in a list whose start is missing. No real key is empty, so no watcher gets this deletion.
  * Every release that reads lists accepts it, and copies it to its own snapshots.
  */
 export const LOST_CHANGES: ListedChange = { key: EMPTY_KEY, isDeletion: true };

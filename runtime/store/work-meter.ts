@@ -27,6 +27,14 @@ export class WorkMeter {
     return this.#left <= 0;
   }
 
+  /** Runs one step, which may exceed the slice by `units`. */
+  overrun<Result>(units: number, steps: Steps<Result>): IteratorResult<void, Result> {
+    this.#left += units;
+    const step = steps.next();
+    this.#left -= units;
+    return step;
+  }
+
   /** Counts keys or versions that were read, changed or moved. */
   countItems(count: number): void {
     this.#left -= count;

@@ -183,35 +183,34 @@ class BatchBuilder {
 const fillsBatch = (events: number, bytes: number) => events >= BATCH_EVENTS || bytes >= BATCH_BYTES;
 
 /**
- * Reads one revision in pieces. Between them it holds only a position in the history, and pins nothing: a
- * client that does not read must not hold back a compaction.
+ * Reads one revision in pieces. A client may stop reading for any time, so between two pieces this holds no
+ * cursor, which would keep all later changes in memory, and no store, which a restore may replace.
  */
 export class LargeRevision {
   readonly revision: number;
+  readonly #range: WatchedRange;
+  readonly #store: WeakRef<KeyValueStore>;
   readonly #currentStore: () => KeyValueStore;
-  readonly #store: KeyValueStore;
-  readonly #source: EventSource;
-  #changes: ChangeCursor;
+  /** How many changes of the revision are behind. */
+  #position = 0;
   /** One event is kept for the next piece, so that the last piece is not empty. */
   #kept: KeyEvent[] = [];
+  /** True after the last piece. */
+  isRead = false;
+  /** Also counts the pieces before a rewind. */
+  pieceCount = 0;
 
   /** @param revision Its changes must be in the history now. */
   constructor(currentStore: () => KeyValueStore, range: WatchedRange, revision: number) {
     this.revision = revision;
+    this.#range = range;
+    this.#store = new WeakRef(currentStore());
     this.#currentStore = currentStore;
-    this.#store = currentStore();
-    this.#source = new EventSource(this.#store, range);
-    this.#changes = this.#store.changesFrom(revision);
-  }
-
-  /** True after the last piece. */
-  get isRead(): boolean {
-    return this.#changes.revision !== this.revision;
   }
 
   /** Whether the next events have their previous pairs. */
   get hasPreviousPairs(): boolean {
-    return this.#source.hasPairsBefore(this.revision);
+    return hasPairsBefore(this.#currentStore(), this.#range, this.revision);
   }
 
   /**
@@ -220,25 +219,32 @@ export class LargeRevision {
    * the previous pairs, which later events then lack.
    */
   next(meter: WorkMeter): KeyEvent[] | undefined {
-    const store = this.#store;
-    if (store !== this.#currentStore() || store.freeableRevision > this.revision) return undefined;
+    const store = this.#currentStore();
+    if (store !== this.#store.deref() || store.freeableRevision > this.revision) return undefined;
+    const source = new EventSource(store, this.#range);
+    const changes = store.changesFrom(this.revision);
+    changes.skip(this.#position);
     const events = this.#kept;
-    for (let bytes = 0; !this.isRead; ) {
-      const event = this.#source.eventAt(this.#changes, meter);
-      this.#changes.advance();
+    for (let bytes = 0; changes.revision === this.revision; ) {
+      const event = source.eventAt(changes, meter);
+      changes.advance();
+      this.#position += 1;
       if (event !== undefined) {
         events.push(event);
         bytes += payloadBytes(event);
       }
       if (events.length > PIECE_EVENTS || bytes >= PIECE_BYTES || meter.isSpent) break;
     }
+    this.pieceCount += 1;
+    this.isRead = changes.revision !== this.revision;
     this.#kept = this.isRead ? [] : events.splice(-1);
     return events;
   }
 
-  /** Starts again at the first piece. Call it directly after the last one. */
+  /** Starts again at the first piece. Call it after the last one. */
   rewind(): void {
-    this.#changes = this.#store.changesFrom(this.revision);
+    this.#position = 0;
+    this.isRead = false;
   }
 }
 
@@ -267,21 +273,20 @@ class EventSource {
     return { kind: isDeletion ? 'delete' : 'put', pair, previous };
   }
 
-  hasPairsBefore(revision: number): boolean {
-    return this.#range.prevKv && revision > this.#store.freeableRevision;
-  }
-
   #pair(key: ByteString, version: KeyVersion, meter: WorkMeter): KeyValue {
     if (version.chunk instanceof DiskValues) meter.countItems(DISK_UNITS);
     return this.#store.pair(key, version);
   }
 
   #pairBefore(key: ByteString, revision: number, meter: WorkMeter): KeyValue | undefined {
-    if (!this.hasPairsBefore(revision)) return undefined;
+    if (!hasPairsBefore(this.#store, this.#range, revision)) return undefined;
     const version = this.#store.versionAt(key, revision - 1);
     return version === undefined ? undefined : this.#pair(key, version, meter);
   }
 }
+
+const hasPairsBefore = (store: KeyValueStore, { prevKv }: WatchedRange, revision: number) =>
+  prevKv && revision > store.freeableRevision;
 
 const payloadBytes = ({ pair, previous }: KeyEvent) =>
   pair.key.length + pair.value.length + (previous?.value.length ?? 0);

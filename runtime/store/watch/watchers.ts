@@ -19,11 +19,13 @@ import { IntervalTree } from './interval-tree.ts';
 /** How many changes to dispatch per batch, which takes less than a millisecond. */
 const DISPATCH_BATCH = 1000;
 /**
- * Compacted history is retained for two seconds at most: a client that does not read must not pin it, and a
- * physical compaction must end within etcdctl's five seconds. Checks are counted instead of time, so that a
- * pause of this process does not count against the watchers.
+ * Compacted history is retained for two seconds: a client that does not read must not pin it, and a physical
+ * compaction should end within etcdctl's five seconds. Checks are counted instead of time, so that a pause of
+ * this process does not count against the watchers.
  */
 const RETENTION_CHECKS = 20;
+/** A large revision takes longer to send, so each of its pieces starts the two seconds again, for a minute. */
+const MAX_RETENTION_CHECKS = 600;
 const RETENTION_CHECK_MS = 100;
 
 interface WatchersOptions {
@@ -109,13 +111,18 @@ export class Watchers {
     const store = this.#options.store();
     if (clock === undefined || revision <= store.compactRevision || revision > store.revision) return;
     const hold = store.hold();
-    const check = (checksLeft: number): void => {
-      if (checksLeft > 0 && this.#hasUnread(revision))
-        return void clock.startTimer(RETENTION_CHECK_MS, () => check(checksLeft - 1));
+    let [lastCheck, lastPieces] = [RETENTION_CHECKS, 0];
+    const check = (count: number): void => {
+      const behind = this.#watchersBehind(revision);
+      const pieces = behind.reduce((sum, { pieceCount }) => sum + pieceCount, 0);
+      if (pieces !== lastPieces) lastCheck = Math.min(count + RETENTION_CHECKS, MAX_RETENTION_CHECKS);
+      lastPieces = pieces;
+      if (count < lastCheck && (behind.length > 0 || this.through < revision))
+        return void clock.startTimer(RETENTION_CHECK_MS, () => check(count + 1));
       store.release(hold);
       onReleased(store);
     };
-    check(RETENTION_CHECKS);
+    check(0);
   }
 
   /** Call this after each command. */
@@ -139,12 +146,12 @@ export class Watchers {
     this.#index.takeAll((watcher) => watcher.wake(next));
   }
 
-  /** Whether a watcher has yet to read up to `revision`. Ignores those whose next events are already lost. */
-  #hasUnread(revision: number): boolean {
+  /** Those that have yet to read up to `revision`, unless their next events are already lost. */
+  #watchersBehind(revision: number): Watcher[] {
     const { freeableRevision } = this.#options.store();
-    for (const { isWaiting, next } of this.#index.watchers)
-      if (!isWaiting && next > freeableRevision && next <= revision) return true;
-    return this.through < revision;
+    return [...this.#index.watchers].filter(
+      ({ isWaiting, next }) => !isWaiting && next > freeableRevision && next <= revision,
+    );
   }
 
   #dispatch(): void {
@@ -192,7 +199,8 @@ class SharedReader {
       yield;
       return yield* steps;
     }
-    this.#last = batch && { next, batch };
+    // A large revision is lost when a hold ends, which is no command. Its reader must then find that out here.
+    this.#last = batch === undefined || batch.isLargeNext === true ? undefined : { next, batch };
     return batch;
   }
 
@@ -233,6 +241,7 @@ export class Watcher {
   readonly #group: WatcherGroup<Watcher>;
   /** The first revision whose events were not read yet. */
   #next: number;
+  #large: LargeRevision | undefined;
   #hasRead = false;
   #isWaiting = false;
   #isClosed = false;
@@ -251,6 +260,11 @@ export class Watcher {
   /** The first revision whose events were not read yet. */
   get next(): number {
     return this.#next;
+  }
+
+  /** How many pieces of the large revision at {@link next} were read. */
+  get pieceCount(): number {
+    return this.#large?.pieceCount ?? 0;
   }
 
   /**
@@ -279,11 +293,13 @@ export class Watcher {
 
   /** Call it directly after a read that has ended with `isLargeNext`. */
   readLarge(): LargeRevision {
-    return new LargeRevision(this.#options.store, this.#options.range, this.#next);
+    this.#large = new LargeRevision(this.#options.store, this.#options.range, this.#next);
+    return this.#large;
   }
 
   /** Continues after a large revision. Until then it counts as unread, so that a compaction waits for it. */
   pass({ revision }: LargeRevision): void {
+    this.#large = undefined;
     this.#next = revision + 1;
   }
 

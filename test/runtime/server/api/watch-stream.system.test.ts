@@ -3,6 +3,8 @@
  * Kubernetes relies on it to serve reads from its cache.
  */
 import { setImmediate as turn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
@@ -255,17 +257,51 @@ describe('the deletion of 20,000 keys', () => {
     },
   );
 
-  it('holds back a compaction while it is sent, but not for longer than the limit', async () => {
+  it.each([
+    ['for two seconds after its last piece', 1500, 5, 9600],
+    ['for a minute at most', 1900, 31, 60_000],
+  ])('holds back a compaction %s', async (_, pauseMs, pieces, endMs) => {
     const { machine, stream } = await watched();
     const clock = new VirtualClock();
     machine.watchers.clock = clock;
     await stream.next();
-
     for (const request of [put('b'), compact(DELETED_AT + 1)]) answerTo(machine, request);
 
-    expect((await stream.next()).events[0]?.previous).toBeDefined();
-    clock.advance(2000);
+    for (let left = pieces; left > 0; left--) {
+      clock.advance(pauseMs);
+      expect((await stream.next()).events[0]?.previous).toBeDefined();
+    }
+
+    clock.advance(endMs - pieces * pauseMs);
     expect(answerTo(machine, { kind: 'size' })).toMatchObject({ isSwept: true });
+  });
+
+  it('is reported as compacted when that wait ends on an idle store', async () => {
+    const sizeOf = vi.fn(protobufFormat.sizeOf);
+    const { machine, stream } = await watched({ sizeOf });
+    const clock = new VirtualClock();
+    machine.watchers.clock = clock;
+    for (const request of [put('b'), compact(DELETED_AT + 1)]) answerTo(machine, request);
+    const response = stream.next();
+    while (sizeOf.mock.calls.length === 0) await turn();
+
+    clock.advance(60_000);
+
+    expect(await response).toMatchObject({ isCanceled: true });
+  });
+
+  it('keeps no replaced store in memory while its client does not read', async () => {
+    const { machine, stream } = await watched();
+    await stream.next();
+    const store = new WeakRef(machine.readable as object);
+
+    writeAll(machine.restore(), [wholeOf(machine.snapshot())]);
+    await turn();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')();
+
+    expect(store.deref()).toBeUndefined();
+    await expect(stream.next()).rejects.toBe(CUT_OFF);
   });
 
   it.each<[string, (machine: KeyValueMachine, stream: WatchStream) => unknown]>([

@@ -208,11 +208,6 @@ export class LargeRevision {
     this.#currentStore = currentStore;
   }
 
-  /** Whether the next events have their previous pairs. */
-  get hasPreviousPairs(): boolean {
-    return hasPairsBefore(this.#currentStore(), this.#range, this.revision);
-  }
-
   /**
    * Returns the next piece, which may be empty if the meter is spent. Returns undefined once a later revision
    * has been compacted, or a restore has replaced the store. A compaction at this very revision frees only
@@ -279,14 +274,11 @@ class EventSource {
   }
 
   #pairBefore(key: ByteString, revision: number, meter: WorkMeter): KeyValue | undefined {
-    if (!hasPairsBefore(this.#store, this.#range, revision)) return undefined;
+    if (!this.#range.prevKv || revision - 1 < this.#store.freeableRevision) return undefined;
     const version = this.#store.versionAt(key, revision - 1);
     return version === undefined ? undefined : this.#pair(key, version, meter);
   }
 }
-
-const hasPairsBefore = (store: KeyValueStore, { prevKv }: WatchedRange, revision: number) =>
-  prevKv && revision > store.freeableRevision;
 
 const payloadBytes = ({ pair, previous }: KeyEvent) =>
   pair.key.length + pair.value.length + (previous?.value.length ?? 0);

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { connect, constants } from 'node:http2';
+import { connect } from 'node:http2';
 import type { Readable } from 'node:stream';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { expect, it, onTestFinished } from 'vitest';
@@ -110,19 +110,20 @@ it.each(['gRPC', 'gateway'] as const)('all %s watchers get it, although one does
   expect([count(Buffer.concat(kept)), new Set(sizes).size]).toEqual([keys, 1]);
 });
 
-it('a compaction does not wait for a client that stops reading, whose stream is reset so that it resumes', async () => {
+it('a compaction does not wait for a client that stops reading, which is told when it reads again', async () => {
   const { url, call } = await serverWith(20_000, 256);
   const stream = await grpcWatch(url);
   await call('deleterange', PREFIX);
   await once(stream, 'readable');
+  const revision = await call('put', { key: base64('later') });
 
-  await call('compaction', { revision: await call('put', { key: base64('later') }), physical: true });
+  await call('compaction', { revision, physical: true });
 
-  await new Promise((resolve) =>
-    stream
-      .once('close', resolve)
-      .on('data', () => {})
-      .resume(),
-  );
-  expect(stream).toMatchObject({ rstCode: constants.NGHTTP2_INTERNAL_ERROR });
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of stream) {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (transports.gRPC.isComplete(bytes, chunk, bytes.length)) break;
+  }
+  const { canceled, compactRevision } = fromBinary(WatchResponseSchema, bytes.subarray(5));
+  expect([canceled, compactRevision]).toEqual([true, BigInt(revision)]);
 });

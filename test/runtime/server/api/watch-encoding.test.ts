@@ -58,13 +58,10 @@ const jsonOf = (response: WatchResponse, useProtoFieldName = false) =>
 /** A piece for each event. */
 function inPieces(result: WatchResult, { sizeOf }: WatchFormat): WatchResult[] {
   const lists = result.events.map((event) => [event]);
-  const allEventBytes = lists.reduce((bytes, events) => bytes + (sizeOf?.(events) ?? 0), 0);
+  const restBytes = lists.reduce((bytes, events) => bytes + (sizeOf?.(events) ?? 0), 0);
   const pieces = lists.map((events, at) => {
-    return {
-      ...result,
-      events,
-      piece: { isFirst: at === 0, isLast: at === lists.length - 1, allEventBytes },
-    };
+    const piece = { isFirst: at === 0, isLast: at === lists.length - 1, restBytes, paddedBytes: 0 };
+    return { ...result, events, piece };
   });
   return pieces.length > 0 ? pieces : [result];
 }

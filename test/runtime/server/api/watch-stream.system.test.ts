@@ -5,13 +5,21 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { fromBinary, fromJsonString } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
+import { HeaderWriter } from '../../../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
+import { envelopedJsonFormat, gatewayFormat } from '../../../../runtime/server/api/etcd/watch/watch-json.ts';
 import { protobufFormat } from '../../../../runtime/server/api/etcd/watch/watch-protobuf.ts';
-import { NO_WATCHER, type WatchResult } from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
+import {
+  NO_WATCHER,
+  type WatchFormat,
+  type WatchResult,
+} from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
 import { CUT_OFF, WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../../../runtime/server/api/etcd/watch/work-turns.ts';
+import { type WatchResponse, WatchResponseSchema } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import type { CallMemory } from '../../../../runtime/server/http2/call-memory.ts';
 import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
@@ -181,15 +189,21 @@ describe('the deletion of 20,000 keys', () => {
   const KEYS = 20_000;
   const DELETED_AT = KEYS + 2;
 
-  async function watched({ allowsFragments = false, prevKv = true, sizeOf = protobufFormat.sizeOf } = {}) {
+  async function watched({ allowsFragments = false, format = protobufFormat } = {}) {
     const machine = new KeyValueMachine();
     for (let at = 0; at < KEYS; at++) answerTo(machine, put(`a${at}`, 'value'));
     const memory = { hasRoom: true, charge() {}, defersEvents: () => false, holdEvents: vi.fn() };
     const turns = new WorkTurns();
     const open = async (from: string, to: string) => {
-      const options = { watchers: machine.watchers, turns, fragmentBytes: 500_000, sizeOf };
+      const options = { watchers: machine.watchers, turns, fragmentBytes: 500_000, sizeOf: format.sizeOf };
       const stream = new WatchStream({ ...options, memory: memory as Partial<CallMemory> as CallMemory });
-      const range = { key: key(from), rangeEnd: key(to), ...everything, prevKv, inOperationOrder: true };
+      const range = {
+        key: key(from),
+        rangeEnd: key(to),
+        ...everything,
+        prevKv: true,
+        inOperationOrder: true,
+      };
       stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments, wantsProgress: false });
       await stream.next();
       return stream;
@@ -204,6 +218,11 @@ describe('the deletion of 20,000 keys', () => {
     do results.push(await stream.next());
     while (results.at(-1)?.piece?.isLast === false || results.at(-1)?.isFragment === true);
     return results;
+  }
+
+  const reinstall = (machine: KeyValueMachine) => writeAll(machine.restore(), [wholeOf(machine.snapshot())]);
+  function compactLater(machine: KeyValueMachine): void {
+    for (const request of [put('b'), compact(DELETED_AT + 1)]) answerTo(machine, request);
   }
 
   const eventsOf = (results: readonly WatchResult[]) => results.flatMap(({ events }) => events);
@@ -240,22 +259,10 @@ describe('the deletion of 20,000 keys', () => {
   });
 
   it('cancels its watch if it does not fit into a message', async () => {
-    const { stream } = await watched({ sizeOf: (events) => events.length * 1e6 });
+    const { stream } = await watched({ format: { ...protobufFormat, sizeOf: ({ length }) => length * 1e6 } });
 
     expect((await stream.next()).cancelReason).toContain('exceed 4 GiB');
   });
-
-  it.each([{ prevKv: false }, { allowsFragments: true }])(
-    'outlasts its compaction with %j',
-    async (options) => {
-      const { machine, stream } = await watched(options);
-      const first = await stream.next();
-
-      answerTo(machine, compact(DELETED_AT));
-
-      expect(eventsOf([first, ...(await restOf(stream))])).toHaveLength(KEYS);
-    },
-  );
 
   it.each([
     ['for two seconds after its last piece', 1500, 5, 9600],
@@ -265,7 +272,7 @@ describe('the deletion of 20,000 keys', () => {
     const clock = new VirtualClock();
     machine.watchers.clock = clock;
     await stream.next();
-    for (const request of [put('b'), compact(DELETED_AT + 1)]) answerTo(machine, request);
+    compactLater(machine);
 
     for (let left = pieces; left > 0; left--) {
       clock.advance(pauseMs);
@@ -278,10 +285,10 @@ describe('the deletion of 20,000 keys', () => {
 
   it('is reported as compacted when that wait ends on an idle store', async () => {
     const sizeOf = vi.fn(protobufFormat.sizeOf);
-    const { machine, stream } = await watched({ sizeOf });
+    const { machine, stream } = await watched({ format: { ...protobufFormat, sizeOf } });
     const clock = new VirtualClock();
     machine.watchers.clock = clock;
-    for (const request of [put('b'), compact(DELETED_AT + 1)]) answerTo(machine, request);
+    compactLater(machine);
     const response = stream.next();
     while (sizeOf.mock.calls.length === 0) await turn();
 
@@ -295,46 +302,62 @@ describe('the deletion of 20,000 keys', () => {
     await stream.next();
     const store = new WeakRef(machine.readable as object);
 
-    writeAll(machine.restore(), [wholeOf(machine.snapshot())]);
+    reinstall(machine);
     await turn();
     setFlagsFromString('--expose-gc');
     runInNewContext('gc')();
 
     expect(store.deref()).toBeUndefined();
-    await expect(stream.next()).rejects.toBe(CUT_OFF);
+    expect((await restOf(stream)).at(-1)?.isCanceled).toBe(true);
   });
 
-  it.each<[string, (machine: KeyValueMachine, stream: WatchStream) => unknown]>([
-    ['a compaction frees the previous values', (machine) => answerTo(machine, compact(DELETED_AT))],
-    [
-      'a later revision is compacted',
-      (machine) => [put('b'), compact(DELETED_AT + 1)].map((each) => answerTo(machine, each)),
-    ],
-    [
-      'a snapshot replaces the store',
-      (machine) => writeAll(machine.restore(), [wholeOf(machine.snapshot())]),
-    ],
-    ['the stream fails', (_, stream) => stream.fail(new Error('stopped'))],
-  ])('is cut off, and never completed, if %s', async (_, interfere) => {
-    const { machine, stream } = await watched();
+  const parsedJson = (bytes: Buffer) => fromJsonString(WatchResponseSchema, `${bytes}`);
+  function messageOf(bytes: Buffer): Buffer {
+    expect(bytes.readUInt32BE(1)).toBe(bytes.length - 5);
+    return bytes.subarray(5);
+  }
+
+  describe.each<[string, WatchFormat, (bytes: Buffer) => WatchResponse]>([
+    ['protobuf', protobufFormat, (bytes) => fromBinary(WatchResponseSchema, messageOf(bytes))],
+    ['JSON', envelopedJsonFormat, (bytes) => parsedJson(messageOf(bytes))],
+    ['gateway', gatewayFormat, (bytes) => parsedJson(bytes.subarray('{"result":'.length, -2))],
+  ])('as %s', (_, format, parse) => {
+    it.each<[string, (machine: KeyValueMachine) => unknown, number]>([
+      ['is completed if it is compacted', (machine) => answerTo(machine, compact(DELETED_AT)), 0],
+      ['ends as canceled if a later revision is', compactLater, DELETED_AT + 1],
+      ['ends as canceled if a snapshot is installed', reinstall, DELETED_AT + 1],
+    ])('%s meanwhile', async (_, interfere, compactRevision) => {
+      const { machine, stream } = await watched({ format });
+      const first = await stream.next();
+
+      interfere(machine);
+      const batch = { results: [first, ...(await restOf(stream))], bytes: 0 };
+
+      const header = new HeaderWriter({ clusterId: 1n, memberId: 2n, raftTerm: 3n });
+      const { events, ...fields } = parse(Buffer.concat(format.encode(batch, header)));
+      const canceled = compactRevision > 0;
+      expect(fields).toMatchObject({ created: false, canceled, compactRevision: BigInt(compactRevision) });
+      expect([events.length, machine.watchers.count]).toEqual(
+        canceled ? [first.events.length, 1] : [KEYS, 2],
+      );
+    });
+  });
+
+  it('ends its fragments with a cancellation if a later revision is compacted', async () => {
+    const { machine, stream } = await watched({ allowsFragments: true });
     await stream.next();
 
-    interfere(machine, stream);
+    compactLater(machine);
 
-    await expect(restOf(stream)).rejects.toBe(CUT_OFF);
+    expect(await restOf(stream)).toMatchObject([{ isCanceled: true, compactRevision: DELETED_AT + 1 }]);
   });
 
-  it.each([
-    ['cancels only its watch if a later revision is', DELETED_AT + 1, { isCanceled: true }],
-    ['starts over if it is', DELETED_AT, { piece: { isLast: true } }],
-  ])('%s compacted while it is measured', async (_, revision, last) => {
-    const sizeOf = vi.fn(protobufFormat.sizeOf);
-    const { machine, stream } = await watched({ sizeOf });
-    const results = restOf(stream);
-    while (sizeOf.mock.calls.length === 0) await turn();
+  it('is cut off if the stream fails, because no status can follow', async () => {
+    const { stream } = await watched();
+    await stream.next();
 
-    for (const request of [put('b'), compact(revision)]) answerTo(machine, request);
+    stream.fail(new Error('stopped'));
 
-    expect((await results).at(-1)).toMatchObject(last);
+    await expect(stream.next()).rejects.toBe(CUT_OFF);
   });
 });

@@ -15,23 +15,23 @@ export const gatewayFormat: WatchFormat = {
     results.map((result) => {
       const { isFirst = true, isLast = true } = result.piece ?? {};
       const head = isFirst ? `{"result":${gatewayJson.head(result, header)}` : '';
-      return Buffer.from(`${head}${gatewayJson.events(result)}${isLast ? '}}\n' : ''}`);
+      return Buffer.from(`${head}${gatewayJson.rest(result)}${isLast ? '}\n' : ''}`);
     }),
 };
 
 /** For gRPC, gRPC-web and Connect with JSON messages, each of which begins with its length. */
 export const envelopedJsonFormat: WatchFormat = {
-  // Each event is followed by a comma, or by the closing bracket.
-  sizeOf: (events) => (events.length === 0 ? 0 : connectJson.list(events).length + 1),
+  // Each event follows a comma, or the opening bracket.
+  sizeOf: (events) => (events.length === 0 ? 0 : 1 + connectJson.list(events).length),
   encode: ({ results }, header) =>
     results.map((result) => {
-      const events = connectJson.events(result);
-      const { isFirst = true, isLast = true, allEventBytes = events.length } = result.piece ?? {};
-      const rest = isLast ? `${events}}` : events;
-      if (!isFirst) return Buffer.from(rest);
+      const { piece } = result;
+      const rest = connectJson.rest(result);
+      if (piece?.isFirst === false) return Buffer.from(rest);
       const head = connectJson.head(result, header);
       const chunk = Buffer.from(' '.repeat(PREFIX_BYTES) + head + rest);
-      writePrefix(chunk, 0, Buffer.byteLength(head) + allEventBytes + '}'.length);
+      const restBytes = piece === undefined ? rest.length : piece.restBytes + ']}'.length;
+      writePrefix(chunk, 0, Buffer.byteLength(head) + restBytes);
       return chunk;
     }),
 };
@@ -45,7 +45,7 @@ class WatchJson {
     this.#name = nameWriter(names);
   }
 
-  /** Everything before the first event, or without events, before the closing brace. */
+  /** Everything before the list of events, or without events, before the closing brace. */
   head(result: WatchResult, header: HeaderWriter): string {
     const { clusterId, memberId, revision, raftTerm } = header.message(result.revision);
     const headerFields =
@@ -57,25 +57,33 @@ class WatchJson {
       `{"header":{${headerFields.slice(1)}}` +
       this.#integer('watch_id', result.watchId) +
       (result.isCreated ? ',"created":true' : '') +
-      (result.isCanceled ? ',"canceled":true' : '') +
-      this.#integer('compact_revision', result.compactRevision) +
+      this.#cancellation(result) +
       (result.cancelReason === ''
         ? ''
         : `,"${this.#name('cancel_reason')}":${JSON.stringify(result.cancelReason)}`) +
       (result.isFragment ? ',"fragment":true' : '') +
-      (result.events.length === 0 ? '' : ',"events":[')
+      (result.events.length === 0 ? '' : ',"events":')
     );
   }
 
-  /** What follows the head, or the previous piece, up to the closing brace. It is ASCII. */
-  events({ events, piece }: WatchResult): string {
-    return events.length === 0 ? '' : this.list(events) + (piece?.isLast === false ? ',' : ']');
+  /** What follows the head, or the previous piece. It is ASCII. */
+  rest(result: WatchResult): string {
+    const { events, piece } = result;
+    const { isFirst = true, isLast = true, paddedBytes = 0 } = piece ?? {};
+    if (events.length > 0) return `${isFirst ? '[' : ','}${this.list(events)}${isLast ? ']}' : ''}`;
+    if (isFirst) return '}';
+    const padded = this.#cancellation(result).padEnd(paddedBytes);
+    return isLast ? `]${padded}}` : padded;
   }
 
   list(events: readonly KeyEvent[]): string {
     if (this.#last?.events !== events)
       this.#last = { events, json: events.map((event) => this.#event(event)).join(',') };
     return this.#last.json;
+  }
+
+  #cancellation({ isCanceled, compactRevision }: WatchResult): string {
+    return (isCanceled ? ',"canceled":true' : '') + this.#integer('compact_revision', compactRevision);
   }
 
   #event({ kind, pair, previous }: KeyEvent): string {

@@ -15,15 +15,20 @@ export interface WatchResult {
   /** True if more events of the same revision follow in the next response. */
   readonly isFragment: boolean;
   readonly events: readonly KeyEvent[];
-  /** Present if `events` are only a piece of the response's events. A piece is never empty. */
+  /** Present if `events` are only a piece of the response's events. The first piece has some. */
   readonly piece: Piece | undefined;
 }
 
 interface Piece {
   readonly isFirst: boolean;
   readonly isLast: boolean;
-  /** The sum of {@link WatchFormat.sizeOf} over all pieces, or 0 if the format has none. */
-  readonly allEventBytes: number;
+  /** The size of this piece and all later ones, by {@link WatchFormat.sizeOf}; 0 if the format has none. */
+  readonly restBytes: number;
+  /**
+   * If a piece without events stands for those that are gone: the size to which it is padded. That includes
+   * the fields of a cancellation, which the last piece may have. It is never 1.
+   */
+  readonly paddedBytes: number;
 }
 
 /** An encoding of watch responses. */

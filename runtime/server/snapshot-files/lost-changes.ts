@@ -9,7 +9,7 @@ export function lostChangesWarnings({
   if (incompleteRevision === undefined) return [];
   return [
     `The snapshot lacks events of the compacted revision ${incompleteRevision}, because of a bug in raftchart ` +
-      '0.4.0 and earlier. All keys and values are intact. A watch from that revision is canceled as ' +
-      'compacted. Upgrade all servers; the next compaction removes the damage.',
+      '0.4.0 and earlier. All keys and values are intact. Until a later revision is compacted, this ' +
+      'release cancels a watch from that one as compacted; etcd and earlier releases would miss those events.',
   ];
 }

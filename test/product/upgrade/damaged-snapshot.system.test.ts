@@ -2,8 +2,9 @@
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { BoltReader } from '../../../runtime/server/snapshot-files/bolt/bolt-reader.ts';
 import { BUCKET } from '../../../runtime/server/snapshot-files/etcd/etcd-schema.ts';
@@ -44,12 +45,19 @@ it.each(damagedSnapshots)('servers warn and have all keys if the list $list', as
   const cluster = await ProcessCluster.prepare(['a', 'b']);
   const file = `${cluster.dataDirOf('a')}.db`;
   writeBackup(file, bytes);
-  // The directory gets the released bytes, which its server then sends to the new member.
+  // The directory gets the released bytes.
   const next = vi.spyOn(KeyValueSnapshot.prototype, 'next').mockReturnValueOnce(bytes).mockReturnValue(null);
   await cluster.restore(file, ['a']).finally(() => next.mockRestore());
   expect(run('save', `${file}.saved`, '--data-dir', cluster.dataDirOf('a'))).toContain(WARNING);
 
+  const hasReleasedBytes = (directory: string) =>
+    readdirSync(directory).some(
+      (name) => /^snapshot/.test(name) && readFileSync(join(directory, name)).includes(bytes),
+    );
+  expect(hasReleasedBytes(cluster.dataDirOf('a'))).toBe(true);
+
   await cluster.launch('a', 'new', ['a']).listening();
+  await expect.poll(() => hasReleasedBytes(cluster.dataDirOf('a'))).toBe(false);
   await cluster.grow('b', 'a', ['a', 'b']);
 
   for (const name of ['a', 'b']) {

@@ -15,6 +15,8 @@ export interface LogCompactorOptions {
   readonly clock: Clock;
   /** The limits at which the node takes a snapshot in any case. */
   readonly limits: { readonly maxEntries: number; readonly maxBytes: number };
+  /** Whether to take a snapshot however short the log is. Default: never. */
+  readonly isUrgent?: () => boolean;
 }
 
 const CHECK_MS = 250;
@@ -67,7 +69,8 @@ export class LogCompactor {
   }
 
   #isDue(status: NodeStatus): boolean {
-    const { machine, limits } = this.#options;
+    const { machine, limits, isUrgent } = this.#options;
+    if (isUrgent?.() === true) return true;
     const bytes = machine.appliedBytes - this.#compactedBytes;
     const share = shareOf(status);
     return (

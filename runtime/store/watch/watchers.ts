@@ -150,7 +150,7 @@ export class Watchers {
   #watchersBehind(revision: number): Watcher[] {
     const { freeableRevision } = this.#options.store();
     return [...this.#index.watchers].filter(
-      ({ isWaiting, next }) => !isWaiting && next > freeableRevision && next <= revision,
+      ({ isWaiting, next }) => !isWaiting && next >= freeableRevision && next <= revision,
     );
   }
 

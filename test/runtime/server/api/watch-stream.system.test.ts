@@ -283,6 +283,17 @@ describe('the deletion of 20,000 keys', () => {
     expect(answerTo(machine, { kind: 'size' })).toMatchObject({ isSwept: true });
   });
 
+  it('holds back a later compaction although it is compacted itself', async () => {
+    const { machine, stream } = await watched();
+    const first = await stream.next();
+    answerTo(machine, compact(DELETED_AT));
+    machine.watchers.clock = new VirtualClock();
+
+    compactLater(machine);
+
+    expect(eventsOf([first, ...(await restOf(stream))])).toHaveLength(KEYS);
+  });
+
   it('is reported as compacted when that wait ends on an idle store', async () => {
     const sizeOf = vi.fn(protobufFormat.sizeOf);
     const { machine, stream } = await watched({ format: { ...protobufFormat, sizeOf } });

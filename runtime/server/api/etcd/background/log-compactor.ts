@@ -15,7 +15,7 @@ export interface LogCompactorOptions {
   readonly clock: Clock;
   /** The limits at which the node takes a snapshot in any case. */
   readonly limits: { readonly maxEntries: number; readonly maxBytes: number };
-  /** Whether to take a snapshot however short the log is. Default: never. */
+  /** Whether to take a snapshot however short the log is, and even during a transfer. Default: never. */
   readonly isUrgent?: () => boolean;
 }
 
@@ -53,12 +53,12 @@ export class LogCompactor {
   }
 
   #compactIfDue(): void {
-    const { node } = this.#options;
+    const { node, isUrgent } = this.#options;
     const status = statusOf(node);
     if (status === undefined) return this.stop();
     // The node took or received a snapshot that this compactor did not request.
     if (status.snapshotIndex > this.#snapshotIndex) this.#noteSnapshot(status.snapshotIndex);
-    if (!this.#isDue(status) || sendsSnapshot(status)) return;
+    if (isUrgent?.() !== true && (!this.#isDue(status) || sendsSnapshot(status))) return;
     this.#noteSnapshot(status.lastApplied);
     node.trigger({ type: 'CompactionRequested' });
   }
@@ -69,8 +69,7 @@ export class LogCompactor {
   }
 
   #isDue(status: NodeStatus): boolean {
-    const { machine, limits, isUrgent } = this.#options;
-    if (isUrgent?.() === true) return true;
+    const { machine, limits } = this.#options;
     const bytes = machine.appliedBytes - this.#compactedBytes;
     const share = shareOf(status);
     return (

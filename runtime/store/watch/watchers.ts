@@ -24,7 +24,7 @@ const DISPATCH_BATCH = 1000;
  * this process does not count against the watchers.
  */
 const RETENTION_CHECKS = 20;
-/** A large revision takes longer to send, so each of its pieces starts the two seconds again, for a minute. */
+/** A large revision takes longer, so each of its pieces starts the two seconds again, for a minute. */
 const MAX_RETENTION_CHECKS = 600;
 const RETENTION_CHECK_MS = 100;
 
@@ -199,7 +199,7 @@ class SharedReader {
       yield;
       return yield* steps;
     }
-    // A large revision is lost when a hold ends, which is no command. Its reader must then find that out here.
+    // A large revision can be lost without a command, when a hold ends. The next read must find that out.
     this.#last = batch === undefined || batch.isLargeNext === true ? undefined : { next, batch };
     return batch;
   }

@@ -27,8 +27,8 @@ interface LargeWatchResponseOptions {
 }
 
 /**
- * A compaction may free events, or their previous pairs, after the response has begun. It is completed all the
- * same, with padding for what is gone, and with a cancellation if events are gone. Resetting the stream would
+ * A compaction may free events, or their previous pairs, after the response has begun. It is still
+ * completed: with padding for what is gone, and a cancellation if events are gone. Resetting the stream would
  * cost its other watches their position, and some clients would resume after the revision.
  */
 export class LargeWatchResponse {

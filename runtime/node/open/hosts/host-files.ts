@@ -2,6 +2,8 @@
 
 import { join } from 'node:path';
 import type { HostStorage } from '../../../groups/host-storage.ts';
+import { OWN_GROUPS } from '../../../groups/raft-host.ts';
+import { isRestoredMarker } from '../../../raft/restored-marker.ts';
 import type { Storage } from '../../../raft/storage/storage.ts';
 import type { DiskRegister } from '../../data-directory/disks/disk-register.ts';
 import {
@@ -23,7 +25,11 @@ export class HostFiles implements HostStorage {
   }
 
   groupNames(): readonly string[] {
-    return [...this.#shared.log.groups.keys()];
+    return [...this.#shared.log.groups].flatMap(([name, { lastIndex, initialVoters }]) => {
+      // A restore reserves each of the application's names on every host, also on those that never run it.
+      const isReserved = lastIndex === 0 && initialVoters.some(isRestoredMarker);
+      return isReserved && !name.startsWith(OWN_GROUPS) ? [] : name;
+    });
   }
 
   initialVotersOf(name: string): readonly string[] | undefined {

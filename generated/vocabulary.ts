@@ -46,7 +46,7 @@ export type * from '../spec/rules/recovery.ts';
 export { goalAfterRequest, hasRecovered, recoveryGoal } from '../spec/rules/recovery.ts';
 export type * from '../spec/rules/rest.ts';
 export { followerMayRest, isDroppedAtRest, leaderMayRest } from '../spec/rules/rest.ts';
-export { awaitsSecondVoter } from '../spec/rules/restored-voters.ts';
+export { awaitsVoters, majorityHasRestoredData } from '../spec/rules/restored-voters.ts';
 export { transferIsUnderWay } from '../spec/rules/transfer.ts';
 export type * from '../spec/state.ts';
 export { copyServerState } from '../spec/state.ts';

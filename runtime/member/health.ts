@@ -12,6 +12,8 @@ const descriptions = {
   noLeader: (id, where) =>
     `${id} is not connected to a leader${where}. Check its connections, and that a majority of the voters is running.`,
   replaying: (id, where) => `${id} is still replaying its log${where}. Wait until it is ready.`,
+  restoring: (id, where) =>
+    `${id} takes no writes yet${where}: the restored data is on too few hosts. Start the others, and open your groups there.`,
   behind: (id, where) =>
     `${id} is behind${where}: it does not keep up with the committed entries. Check its disk, CPU and network.`,
   /** Only another member can observe this. */

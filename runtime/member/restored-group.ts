@@ -14,8 +14,9 @@ import { HISTORY_KEY, keysWith } from './store-keys.ts';
 export interface RestoredGroup {
   /** The snapshot of a NodeMachine. The chunks must stay valid. */
   readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-  /** The other members get their votes once they have the data. */
   readonly voters: readonly string[];
+  /** They get their votes once they have the data. The remaining members stay learners. */
+  readonly futureVoters: readonly string[];
   /** The address of each member, by id. */
   readonly members: Readonly<Record<string, string>>;
   /** All fencing tokens of the group will be higher than this. */
@@ -37,11 +38,12 @@ export async function writeRestoredGroup(storage: Storage, group: RestoredGroup)
   const addresses = members.addresses.map(({ id }) => ({ id, address: group.members[id] ?? '' }));
   const voters = members.voters.filter((id) => group.voters.includes(id));
   const learners = members.voters.filter((id) => !voters.includes(id));
+  const futureVoters = learners.filter((id) => group.futureVoters.includes(id));
   await storage.write({ termAndVote: { currentTerm: TERM, votedFor: null }, logStart: null, entries: [] });
   const writer = storage.createSnapshot({
     lastIncludedIndex: index,
     lastIncludedTerm: TERM,
-    configuration: { ...members, voters, learners, futureVoters: learners, addresses },
+    configuration: { ...members, voters, learners, futureVoters, addresses },
   });
   for await (const chunk of restoredSnapshot(group)) await writer.append(chunk);
   await writer.commit();

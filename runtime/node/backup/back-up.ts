@@ -124,7 +124,9 @@ async function copyGroup(
   try {
     const { currentTerm: term, lastApplied: index, configuration } = status;
     const machine = kindOfMachine(stateMachine);
-    await writer.beginItem({ group, term, index, voters: configuration.voters, machine, history });
+    const { voters, futureVoters } = configuration;
+    const learners = configuration.learners.filter((id) => !futureVoters.includes(id));
+    await writer.beginItem({ group, term, index, voters, learners, machine, history });
     await writer.addSnapshot(source);
   } finally {
     source.close();

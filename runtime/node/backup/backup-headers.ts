@@ -48,6 +48,8 @@ export interface GroupHeader {
   readonly term: number;
   readonly index: number;
   readonly voters: readonly string[];
+  /** Without those that wait for a vote. Earlier releases omit it. */
+  readonly learners?: readonly string[];
   /** The kind of the byte-level state machine, as in `state-machine.json`. */
   readonly machine: string;
   /** Null if the group had no id yet. Earlier releases omit it. */

@@ -41,7 +41,7 @@ interface SnapshotCoordinatorDependencies {
   readonly disk?: Pick<DiskWatch, 'reportFull' | 'reportSpace'>;
   /** True while a command is partly applied. No snapshot can start meanwhile. */
   readonly isMidCommand: () => boolean;
-  /** True while a backup reads the latest snapshot, which no local one may replace then. Default: never. */
+  /** True while no local snapshot may replace the latest, as when a backup reads it. Default: never. */
   readonly isPinned?: () => boolean;
   /** Delivers an event to the core. */
   readonly onEvent: (event: SnapshotSaved | SnapshotFailed | CompactionRequested) => void;

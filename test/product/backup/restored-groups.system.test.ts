@@ -1,6 +1,7 @@
 /** Restored hosts whose program uses only groups of its own. */
 
 import { expect, it } from 'vitest';
+import { defined } from '../../../runtime/base/assert.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
@@ -18,7 +19,7 @@ async function start(cluster: LibraryCluster, members: readonly string[]) {
   const [host, ...others] = hosts.filter(({ id }) => members.includes(id)) as [RaftHost, ...RaftHost[]];
   const open = (each: RaftHost) => each.openGroup('orders', { members });
   const [group] = await Promise.all([open(host), ...others.map(open)]);
-  return { host, others, group };
+  return { host, others, group, hosts };
 }
 
 async function backupOf(...members: readonly string[]): Promise<string> {
@@ -45,18 +46,78 @@ it.each([
   },
 );
 
-it('a group that is restored with one voter acknowledges no write until it has a second', async () => {
-  const cluster = await LibraryCluster.restored(await backupOf('a', 'x'), 'a', 'b', 'c');
-  const [host, other] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
-  const group = await host.openGroup('orders', { requestLimits: { requestTimeoutMs: 1000 } });
-  expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBe(1);
-  await group.reconfigure([{ kind: 'remove', id: 'c' }]);
+const impatient = { requestLimits: { requestTimeoutMs: 1000 } };
 
-  await expect(openMap(group, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
-  await other.openGroup('orders');
+it('a restored group is not ready, and takes no write, until it can lose a voter', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'x', 'y'), 'a', 'b', 'c', 'd');
+  const hosts = await Promise.all(['a', 'b', 'c'].map((id) => cluster.host(id, onlyGroups)));
+  const [a, b, c] = hosts as [RaftHost, RaftHost, RaftHost];
+  const [group] = await Promise.all([a.openGroup('orders', impatient), b.openGroup('orders')]);
+  await expect.poll(() => group.status().committedConfiguration.voters).toEqual(['a', 'b']);
+  expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBe(1);
+
+  for (const _ of ['before a compaction', 'after it']) {
+    await expect(openMap(group, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
+    group.trigger({ type: 'CompactionRequested' });
+  }
+  expect(a.isReady()).toBe(false);
+  await c.openGroup('orders');
   await pay(group);
 
-  expect(group.status().configuration.voters).toEqual(['a', 'b']);
+  expect(group.status().committedConfiguration).toMatchObject({ voters: ['a', 'b', 'c'], oldVoters: [] });
+});
+
+it('a group of all hosts survives the loss of the only one that remained, while the third is late', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('b', 'x', 'y'), 'a', 'b', 'c');
+  const open = async (id: string) => {
+    const host = await cluster.host(id, onlyGroups);
+    return { host, group: await host.openGroup('orders') };
+  };
+  const [a, b] = await Promise.all([open('a'), open('b')]);
+  await whenPossible(() => openMap(a.group, 'paid').set('order', 2));
+
+  await b.host.close({ timeoutMs: 0 });
+  await open('c');
+
+  expect(await whenPossible(() => openMap(a.group, 'paid').get('order'))).toBe(2);
+});
+
+it('no group takes a write while an open one is only on the first host, also after a restart', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'b', 'c'), 'a', 'b', 'c');
+  await (await cluster.host('a', onlyGroups)).close();
+  const a = await cluster.host('a', onlyGroups);
+  await a.openGroup('orders');
+  const b = await cluster.host('b', onlyGroups);
+  await whenPossible(() => openMap(a, 'paid').get('order'));
+
+  await expect(openMap(a, 'paid').set('order', 1)).rejects.toMatchObject({ outcome: 'refused' });
+  await b.openGroup('orders');
+
+  await pay(a);
+});
+
+it('a host that has never run a restored group does not list it, or miss it once it is deleted', async () => {
+  const file = await backupOf('b');
+  const { host, hosts } = await start(await LibraryCluster.restored(file, 'a', 'b'), ['b']);
+  expect(hosts.map(({ groupNames }) => groupNames)).toEqual([[], ['orders']]);
+
+  await host.removeGroup('orders');
+
+  expect(await whenPossible(() => backUp(host, newFile()))).toMatchObject({ missing: [] });
+});
+
+it('a restored group keeps its learners', async () => {
+  const [old, file] = [await LibraryCluster.prepare('a', 'b'), newFile()];
+  const { host, group } = await start(old, ['a']);
+  await whenPossible(() => group.reconfigure([{ kind: 'addLearner', id: 'b', address: old.addressOf('b') }]));
+  await pay(group);
+  await whenPossible(() => backUp(host, file));
+
+  const { hosts } = await start(await LibraryCluster.restored(file, 'a', 'b'), ['a']);
+
+  const learner = await defined(hosts[1]).openGroup('orders', { joinExisting: true });
+  expect(await whenPossible(() => openMap(learner, 'paid').get('order'))).toBe(1);
+  expect(learner.status().configuration).toMatchObject({ voters: ['a'], learners: ['b'], futureVoters: [] });
 });
 
 /** a and b are restored, and `use` runs on b. Then c replaces b in the group, and a restarts. */

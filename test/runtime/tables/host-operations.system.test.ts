@@ -88,6 +88,21 @@ it('refuses to remove a host that a group of the application needs', async () =>
   await remove(true);
 });
 
+it('refuses to remove a host if a group has lost another replica, or a host does not respond', async () => {
+  const hosts = await OpenedHosts.open();
+  await hosts.table('orders', options);
+  await Promise.all((['h1', 'h2', 'h3'] as const).map((name) => hosts.host(name).openGroup('all')));
+  const [h1, h2] = [hosts.host('h1'), hosts.host('h2')];
+  await h2.removeGroup('all');
+  await hosts.stop('h3');
+  const refusal = () => removeHost(h1, 'h3').catch(String);
+
+  await expect.poll(refusal).toContain('the group "all" has no majority');
+  await h1.removeGroup('all');
+  vi.spyOn(h2, 'groupsThatNeed').mockRejectedValue(new Error('lost'));
+  await expect.poll(refusal).toContain('h2 is connected, but has not said');
+});
+
 it('names joinExisting on a host whose new cluster gets no leader', async () => {
   const host = await (await OpenedHosts.stopped()).start('h1');
   const { directory } = await HostTables.of(host);

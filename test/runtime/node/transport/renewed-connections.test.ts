@@ -115,6 +115,22 @@ it('a response waits for the connection back to the peer, but a Raft message doe
   expect(numbers(one)).toEqual([2, 3]);
 });
 
+it('a response outlasts an attempt to connect that fails', async () => {
+  const [one, two] = [new Peer(n1), new Peer(n2)];
+  two.introduce = async () => {
+    two.introduce = () => Promise.resolve();
+    two.send(one, [response(n2, 1)]);
+    throw new Error('The peer did not respond.');
+  };
+
+  await start(one, two);
+  await two.sees(n1);
+  two.send(one, [vote(n2, 2)]);
+
+  await expect.poll(() => numbers(one)).toContain(2);
+  expect(numbers(one)).toEqual([1, 2]);
+});
+
 it('a peer that keeps its connection of an earlier cluster version is cut off', async () => {
   const one = new Peer(n1, 1);
   await start(one);

@@ -54,8 +54,9 @@ export {
   type BackUpTableProgress,
   backUpTable,
 } from '../node/backup/back-up-table.ts';
-export type { BackupContents } from '../node/backup/backup-contents.ts';
+export type { BackUpResult, BackupContents } from '../node/backup/backup-contents.ts';
 export { BackupFileError } from '../node/backup/backup-file.ts';
+export type { KeptFile } from '../node/backup/kept-files.ts';
 export { type RestoreBackupOptions, restoreBackup } from '../node/backup/restore-backup.ts';
 export {
   type RestoreProgress,

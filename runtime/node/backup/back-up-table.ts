@@ -18,6 +18,7 @@ import { Table } from '../../tables/table.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
 import { environmentOf } from '../system/system-environment.ts';
 import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
+import { markOfTable } from './lineage.ts';
 import { markOfTables } from './take-mark.ts';
 
 export interface BackUpTableProgress {
@@ -74,14 +75,16 @@ export async function backUpTable<Value>(
   const { access, name } = table;
   const environment = environmentOf(table.host);
   const mark = await markOfTables(await HostTables.of(table.host), environment.clock.unixMs());
-  const record = access.record();
-  // A restored cluster may lack this table, so only its past before an upgrade counts for all tables.
-  const inherited = mark.history?.origin === 'founded' ? mark.history.ancestors : [];
-  const ancestors = [...(record.restoredFrom ?? []), ...inherited];
-  const directory = { ...mark, history: mark.history && { ...mark.history, ancestors } };
-  return await writeBackup(environment, file, { ...headerOf(name, record), directory }, (writer) =>
-    new Backup(access, writer, environment.clock, options).run(),
+  const header = headerOf(name, access.record());
+  const { history } = markOfTable(header, mark);
+  // No file is ever kept: the previous one is replaced only if it is of this table, and this one has all keys.
+  const { result } = await writeBackup(
+    environment,
+    file,
+    { ...header, directory: { ...mark, history } },
+    (writer) => new Backup(access, writer, environment.clock, options).run(),
   );
+  return result;
 }
 
 /** Writes the sections of the table. */

@@ -15,7 +15,7 @@ import type { History } from '../cluster/history.ts';
 import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
 import { environmentOf } from '../system/system-environment.ts';
 import { copyTable, pause, RETRY_MS } from './back-up-table.ts';
-import { type BackupContents, labelOf, saveBackup } from './backup-contents.ts';
+import { type BackUpResult, labelOf, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
 import { historyOfGroup, markOfTables } from './take-mark.ts';
 
@@ -44,13 +44,14 @@ const FIRST_DIAL_MS = 5000;
 
 /** A node in a worker thread writes its backup there. */
 interface NodeInThread {
-  backUpInThread(file: string, options: BackUpOptions): Promise<BackupContents>;
+  backUpInThread(file: string, options: BackUpOptions): Promise<BackUpResult>;
 }
 
 /**
  * Writes the maps, the typed machines and the snapshot of the `stateMachine` to `file`, all at one point of
  * the log, and then checks the file. On a host, it adds every table and group. The backup has every write
- * that was acknowledged before this call. `file` is complete or unchanged afterwards.
+ * that was acknowledged before this call. `file` is complete or unchanged afterwards. If the previous
+ * file has data that the new one lacks, it stays beside it: see `kept` in the result.
  *
  * Rejects with BackupFileError if the file cannot be written, with InvalidOptionsError if data would be left
  * out, with NotLeaderError if another host does not list its groups, with TableDroppedError if a table is
@@ -60,7 +61,7 @@ export async function backUp(
   source: RaftHost | Pick<RaftNode, 'reconfigure'>,
   file: string,
   options: BackUpOptions = {},
-): Promise<BackupContents> {
+): Promise<BackUpResult> {
   validateOptions('backUp', options, backUpOptions);
   validateSignal('backUp', options.signal);
   if (typeof file !== 'string' || file === '')

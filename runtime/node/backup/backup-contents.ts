@@ -1,9 +1,8 @@
 /** Checks the files of a backup, and finds the newest copy of each group and table in them. */
 
 import { createHash } from 'node:crypto';
-import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
-import { DIRECTORY, SHARED_GROUP } from '../../groups/raft-host.ts';
+import { DIRECTORY } from '../../groups/raft-host.ts';
 import type { History, Point } from '../cluster/history.ts';
 import type { Environment } from '../system/environment.ts';
 import {
@@ -13,10 +12,13 @@ import {
   replaceBackup,
   type StoredItem,
 } from './backup-file.ts';
-import type { GroupHeader, ItemName } from './backup-headers.ts';
+import { type GroupHeader, labelOf } from './backup-headers.ts';
 import { firstHeaders, mixtureIn } from './combine-files.ts';
+import type { KeptFile } from './kept-files.ts';
 import { ancestorsAfter, markOf } from './lineage.ts';
 import { checkFiles, type RestoreTableOptions, sourcesOf, type TableSources } from './restore-table.ts';
+
+export { labelOf };
 
 export interface BackupContents {
   /** When the backup began, in Unix milliseconds. Null for the files of single tables. */
@@ -29,6 +31,11 @@ export interface BackupContents {
   readonly missing: readonly string[];
 }
 
+export interface BackUpResult extends BackupContents {
+  /** Null unless the previous file at the path has data that this backup lacks, and so stays beside it. */
+  readonly kept: KeptFile | null;
+}
+
 export interface Backup extends BackupContents {
   readonly groups: ReadonlyMap<string, StoredItem<GroupHeader>>;
   readonly tables: readonly TableSources[];
@@ -38,12 +45,6 @@ export interface Backup extends BackupContents {
   readonly mixture: string | null;
   /** The same for the same files, in any order and under any names. */
   readonly digest: string;
-}
-
-export function labelOf(header: ItemName): string {
-  if ('name' in header) return `the table ${formatValue(header.name)}`;
-  if (header.group === DIRECTORY) return 'the tables';
-  return header.group === SHARED_GROUP ? 'maps and machines' : `the group ${formatValue(header.group)}`;
 }
 
 export const contentsOf = ({ createdMs, history, items, missing }: Backup): BackupContents => ({
@@ -65,16 +66,17 @@ export function checkBackup(
 }
 
 /** Checks the file that `fill` writes before it replaces `path`. */
-export function saveBackup(
+export async function saveBackup(
   environment: Environment,
   path: string,
   fill: (sink: BackupSink) => Promise<unknown>,
   options: RestoreTableOptions = {},
-) {
-  return replaceBackup(environment, path, async (sink, written): Promise<BackupContents> => {
+): Promise<BackUpResult> {
+  const { result, kept } = await replaceBackup(environment, path, async (sink, written) => {
     await fill(sink);
     return await checkBackup(environment, [written], options);
   });
+  return { ...result, kept };
 }
 
 export async function readBackup(

@@ -1,7 +1,9 @@
 /** Writes and reads backup files. README.md describes the format. */
 
 import { dirname, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { crc32 } from 'node:zlib';
+import { defined } from '../../base/assert.ts';
 import { RaftError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import type { SnapshotSource } from '../../raft/state-machine.ts';
@@ -12,7 +14,9 @@ import { shardKeyOfRow } from '../../tables/shard-state.ts';
 import { copiesOfTable, type ShardRange, type TableRecord } from '../../tables/table-record.ts';
 import type { BackupFile, Environment } from '../system/environment.ts';
 import type { BackupHeader, Header, ShardsHeader } from './backup-headers.ts';
-import { reasonToKeep } from './lineage.ts';
+import { type Outline, onlyIn } from './compare-files.ts';
+import { type KeptFile, keepFile, pruneKeptFiles } from './kept-files.ts';
+import { reasonToRefuse } from './lineage.ts';
 import { linkTarget } from './link-target.ts';
 
 /** A backup file cannot be written or read, or is damaged. */
@@ -72,8 +76,16 @@ const CHECKSUM_BYTES = 4;
 const MAX_CONTENT_BYTES = 16 * 1024 * 1024;
 
 export function headerOf(name: string, record: TableRecord): BackupHeader {
-  const { splitBy, keepTogether, partBytes, firstVersion = 1 } = record;
-  return { name, splitBy, keepTogether, partBytes, copies: copiesOfTable(record), firstVersion };
+  const { splitBy, keepTogether, partBytes, firstVersion = 1, restoredFrom } = record;
+  return {
+    name,
+    splitBy,
+    keepTogether,
+    partBytes,
+    copies: copiesOfTable(record),
+    firstVersion,
+    restoredFrom,
+  };
 }
 
 /** The checksum depends on the offset, so that a frame that was lost, repeated or moved is noticed. */
@@ -86,21 +98,24 @@ function checksumOf(bytes: Uint8Array, offset: number): number {
  */
 export type BackupSink = (bytes: Uint8Array, offset: number) => Promise<void>;
 
+interface Replaced<Result> {
+  readonly result: Result;
+  readonly kept: KeptFile | null;
+}
+
 /**
  * Creates or replaces `path` with what `fill` writes to the file `temporary`. That is renamed into place once
  * it is durable, so a crash or an error never leaves a partial backup under that name. It replaces only its
  * own past: members that have started with empty directories must not destroy the only copy of the data.
+ * If the previous file has data that the new one lacks, it is kept under another name.
  */
 export async function replaceBackup<Result>(
   environment: Environment,
   path: string,
   fill: (sink: BackupSink, temporary: string) => Promise<Result>,
-): Promise<Result> {
+): Promise<Replaced<Result>> {
   const { files, backupFiles, randomBytes } = environment;
-  const failed = (cause: unknown): never => {
-    const message = `Cannot write the backup ${path}: ${messageOf(cause)}. Correct that, or name another file.`;
-    throw new BackupFileError(message, { cause });
-  };
+  const failed = (cause: unknown) => unwritable(path, cause);
   const target = await linkTarget(backupFiles, path).catch(failed);
   const temporary = `${target}.${randomBytes(4).toString('hex')}.part`;
   const file = await backupFiles.open(temporary, 'wx', 0o600).catch(failed);
@@ -114,26 +129,67 @@ export async function replaceBackup<Result>(
   try {
     const result = await fill((bytes, offset) => write(bytes, offset).catch(failed), temporary);
     await file.datasync().catch(failed);
-    await throwUnlessPast(environment, path, temporary);
+    const kept = await secureOldFile(environment, path, target, temporary);
     await backupFiles.rename(temporary, target).catch(failed);
     await files.flushDirectory(dirname(resolve(target))).catch(failed);
-    return result;
+    if (kept === null) return { result, kept };
+    const verify = (each: string) => withFile(environment, each, (reader) => reader.verify(() => {}));
+    return { result, kept: { ...kept, deleted: await pruneKeptFiles(environment, target, verify) } };
   } finally {
     await file.close();
     await backupFiles.rm(temporary, { force: true });
   }
 }
 
-async function throwUnlessPast(environment: Environment, path: string, written: string): Promise<void> {
-  const reason = await BackupReader.using(environment, [path, written], async ([old, next]) =>
-    // Scripts create an empty file to reserve its name.
-    old?.size === 0 ? null : reasonToKeep((await old?.headers()) ?? [], (await next?.headers()) ?? []),
-  ).catch((thrown: Error) => {
+/** Rejects unless `written` may replace the file at `path`, which leads to `target`. Keeps that if needed. */
+async function secureOldFile(
+  environment: Environment,
+  path: string,
+  target: string,
+  written: string,
+): Promise<Omit<KeptFile, 'deleted'> | null> {
+  const next = await withFile(environment, written, (reader) => reader.outline());
+  for (;;) {
+    const old = await outlineIfPresent(environment, path);
+    if (old === null) return null;
+    const reason = reasonToRefuse(headersOf(old), headersOf(next));
+    if (reason !== null) throw notOurPast(path, reason);
+    const only = onlyIn(old, [next]);
+    const file =
+      only.length === 0
+        ? null
+        : await keepFile(environment, target).catch((cause) => unwritable(path, cause));
+    // Reading and copying take time. If another job has replaced the file meanwhile, that one is compared.
+    const [first] = (await outlineIfPresent(environment, path, 1)) ?? [];
+    if (isDeepStrictEqual(first?.header, old[0]?.header)) return file === null ? null : { file, only };
+    if (file !== null)
+      await environment.backupFiles.rm(file, { force: true }).catch((cause) => unwritable(path, cause));
+  }
+}
+
+const headersOf = (outline: Outline) => outline.map(({ header }) => header);
+
+const withFile = <Result>(
+  environment: Environment,
+  path: string,
+  use: (reader: BackupReader) => Promise<Result>,
+) => BackupReader.using(environment, [path], ([reader]) => use(defined(reader)));
+
+function outlineIfPresent(
+  environment: Environment,
+  path: string,
+  maxItems?: number,
+): Promise<Outline | null> {
+  // Scripts create an empty file to reserve its name.
+  const read = async (reader: BackupReader) => (reader.size === 0 ? null : await reader.outline(maxItems));
+  return withFile(environment, path, read).catch((thrown: Error) => {
     if (codeOf(thrown.cause) !== 'ENOENT') throw thrown;
     return null;
   });
-  if (reason === null) return;
-  throw new BackupFileError(
+}
+
+function notOurPast(path: string, reason: string): BackupFileError {
+  return new BackupFileError(
     `Cannot replace the backup ${path}: ${reason}. If the cluster has lost its data, restore that file. Otherwise check ` +
       'it with raftchart admin verify and move it away, or name another file.',
   );
@@ -145,7 +201,7 @@ export function writeBackup<Result>(
   path: string,
   header: Header,
   fill: (writer: BackupWriter) => Promise<Result>,
-): Promise<Result> {
+): Promise<Replaced<Result>> {
   return replaceBackup(environment, path, async (sink) => {
     const writer = new BackupWriter(sink);
     await writer.begin(header);
@@ -311,26 +367,25 @@ export class BackupReader {
     }
   }
 
-  /**
-   * The first header and those of the groups, which precede the tables. It skips their data, and ends early
-   * at a damaged frame.
-   */
-  async headers(): Promise<readonly Header[]> {
-    const headers: Header[] = [];
+  /** Like `verify`, but skips the data, and ends early at a damaged frame or after `maxItems` headers. */
+  async outline(maxItems = Number.POSITIVE_INFINITY): Promise<Outline> {
+    const items: { header: Header; sections: Section[] }[] = [];
+    const jsonAt = async (offset: number) => JSON.parse((await this.#frameAt(offset)).content.toString());
     try {
       await this.#checkPreface();
-      for (let at = PREFACE_BYTES; ; ) {
+      for (let at = PREFACE_BYTES; items.length < maxItems; ) {
         const head = await this.#read(at, HEAD_BYTES);
         const kind = KINDS[head[HEAD_BYTES - 1] ?? -1];
-        if (kind === 'header') headers.push(JSON.parse((await this.#frameAt(at)).content.toString()));
-        else if (kind !== 'chunk') break;
+        if (kind === undefined || kind === 'end') break;
+        if (kind === 'header') items.push({ header: await jsonAt(at), sections: [] });
+        if (kind === 'section') items.at(-1)?.sections.push(await jsonAt(at));
         at += HEAD_BYTES + head.readUInt32LE() + CHECKSUM_BYTES;
       }
-      return lacksMark(headers[0]) ? (await this.verify(() => {})).map(({ header }) => header) : headers;
+      return lacksMark(items[0]?.header) ? await this.verify(() => {}) : items;
     } catch (thrown) {
       // Only a failed read has a cause. The file may be intact then.
       if ((thrown as Error).cause !== undefined) throw thrown;
-      return headers;
+      return items;
     }
   }
 
@@ -385,6 +440,11 @@ export class BackupReader {
       `Cannot read the backup ${this.path}: it is damaged at byte ${offset}, where ${reason}. Use another copy.`,
     );
   }
+}
+
+function unwritable(path: string, cause: unknown): never {
+  const message = `Cannot write the backup ${path}: ${messageOf(cause)}. Correct that, or name another file.`;
+  throw new BackupFileError(message, { cause });
 }
 
 function unreadable(path: string, cause: unknown): never {

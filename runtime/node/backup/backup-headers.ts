@@ -1,5 +1,7 @@
 /** The headers in a backup file. They are stored as JSON, so the field names are fixed. */
 
+import { formatValue } from '../../base/format-value.ts';
+import { DIRECTORY, SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { TableRecord } from '../../tables/table-record.ts';
 import type { History, Point } from '../cluster/history.ts';
 
@@ -9,6 +11,8 @@ export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogethe
   readonly copies: number;
   /** Tells the table from a dropped one of the same name. Earlier releases omit it. */
   readonly firstVersion?: number;
+  /** Only for a table that was restored: the points from which it continues. Earlier releases omit it. */
+  readonly restoredFrom?: readonly Point[] | undefined;
   /** Only in a file saved from a stopped host. Files can be combined if they have the same value. */
   readonly origin?: string;
   /** Only with `origin`: the id of the cluster, and the shards that the host knew to be the table's. */
@@ -64,4 +68,10 @@ export interface Mark extends Omit<Point, 'id'> {
   readonly history: History | null;
   /** That of the header, in the file of one table. */
   readonly firstVersion?: number | undefined;
+}
+
+export function labelOf(header: ItemName): string {
+  if ('name' in header) return `the table ${formatValue(header.name)}`;
+  if (header.group === DIRECTORY) return 'the tables';
+  return header.group === SHARED_GROUP ? 'maps and machines' : `the group ${formatValue(header.group)}`;
 }

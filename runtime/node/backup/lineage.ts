@@ -1,9 +1,9 @@
 /** Where in which history a backup was taken, and so which files it may replace. See README.md. */
 
 import { defined } from '../../base/assert.ts';
-import { DIRECTORY } from '../../groups/raft-host.ts';
-import { describeHistory, leaving, NO_ID, type Point } from '../cluster/history.ts';
-import type { Header, Mark } from './backup-headers.ts';
+import { DIRECTORY, OWN_GROUPS } from '../../groups/raft-host.ts';
+import { descendsFrom, describeHistory, leaving, NO_ID, type Point } from '../cluster/history.ts';
+import type { BackupHeader, Header, Mark } from './backup-headers.ts';
 
 /** Tables have the mark of the directory. A file of an earlier release tells at most its time. */
 export function markOf(header: Header): Mark | null {
@@ -12,6 +12,14 @@ export function markOf(header: Header): Mark | null {
   const { directory = { history: null, term: 0, index: 0, atMs } } = header;
   if ('name' in header && directory !== null) return { ...directory, firstVersion: header.firstVersion };
   return 'member' in header && header.cluster === undefined ? null : directory;
+}
+
+/** `directory` is the mark of the file. */
+export function markOfTable({ firstVersion, restoredFrom = [] }: BackupHeader, directory: Mark): Mark {
+  const { history } = directory;
+  // A restored cluster may lack this table, so only its past before an upgrade counts for all tables.
+  const ancestors = [...restoredFrom, ...(history?.origin === 'founded' ? history.ancestors : [])];
+  return { ...directory, firstVersion, history: history && { ...history, ancestors } };
 }
 
 /** By the name of the group. The tables in a whole backup have the mark of its manifest. */
@@ -34,13 +42,29 @@ export function ancestorsAfter(marks: readonly Mark[]): readonly Point[] {
 }
 
 /** Why a file with the headers `next` must not replace one with the headers `old`; null if it may. */
-export function reasonToKeep(old: readonly Header[], next: readonly Header[]): string | null {
+export function reasonToRefuse(old: readonly Header[], next: readonly Header[]): string | null {
   const [had, has] = [old, next].map(([first]) => subjectOf(first));
   if (had !== has) return `it has ${had}, and the new backup has ${has}`;
   const [before, now] = [marksOf(old), marksOf(next)];
   const common = [...before].filter(([group]) => now.has(group));
   if (common.length === 0 && before.size > 0) return 'it has only groups that the new backup lacks';
-  return common.flatMap(([group, mark]) => reasonOf(mark, defined(now.get(group))) ?? [])[0] ?? null;
+  const pairs = common.map(([group, mark]) => ({ group, mark, later: defined(now.get(group)) }));
+  const isOurs = pairs.some(({ mark, later }) => mark.history !== null && continues(mark, later));
+  for (const { group, mark, later } of pairs) {
+    // Once one group shows that the file is of this cluster, another may have been deleted and created again.
+    if (isOurs && !group.startsWith(OWN_GROUPS) && !isRelated(mark, later)) continue;
+    const reason = reasonOf(mark, later);
+    if (reason !== null) return reason;
+  }
+  return null;
+}
+
+/** Whether `now` is the same group or table as `old`, at the same point or a later one. */
+export const continues = (old: Mark, now: Mark) => reasonOf(old, now) === null;
+
+function isRelated(old: Mark, { history }: Mark): boolean {
+  const id = old.history?.id ?? NO_ID;
+  return id === (history?.id ?? NO_ID) || descendsFrom(history, id);
 }
 
 function subjectOf(header: Header | undefined): string {

@@ -10,10 +10,11 @@ import { messageOf } from '../../base/value-kinds.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
 import { readIdentity } from '../data-directory/identity/identity-file.ts';
 import type { Environment } from '../system/environment.ts';
-import { VOTE_FILE, writeAll } from '../system/file-system.ts';
+import { VOTE_FILE } from '../system/file-system.ts';
 import { systemEnvironment } from '../system/system-environment.ts';
 import { type Backup, type BackupContents, contentsOf, readBackup } from './backup-contents.ts';
 import { BackupFileError, BackupReader } from './backup-file.ts';
+import { copyFile } from './copy-file.ts';
 import type { RestoreTableOptions } from './restore-table.ts';
 
 export type RestoreBackupOptions = Omit<RestoreTableOptions, 'copies'>;
@@ -28,7 +29,6 @@ const restoreOptions: TypesOf<RestoreBackupOptions> = {
 const STAGED = 'restore';
 const UNFINISHED = 'restore.unfinished';
 const USED = 'restore.used';
-const COPIED_BYTES = 1024 * 1024;
 
 /**
  * Checks the backup, and copies it into `dataDir`. Do that for every member, with the same files, and then
@@ -94,23 +94,6 @@ async function copyInto(environment: Environment, dataDir: string, paths: readon
   await files.flushDirectory(directory);
   await backupFiles.rename(directory, join(dataDir, STAGED));
   for (const each of [dataDir, dirname(resolve(dataDir))]) await files.flushDirectory(each);
-}
-
-async function copyFile({ files, backupFiles }: Environment, from: string, to: string): Promise<void> {
-  const source = await backupFiles.open(from, 'r');
-  const bytes = Buffer.allocUnsafe(COPIED_BYTES);
-  let file: number | undefined;
-  try {
-    file = files.open(to, 'create');
-    for (let position = 0, count = 1; count > 0; position += count) {
-      count = (await source.read(bytes, 0, bytes.length, position)).bytesRead;
-      await writeAll(files, { file, bytes, from: 0, to: count, position });
-    }
-    await files.flush(file);
-  } finally {
-    if (file !== undefined) files.close(file);
-    await source.close();
-  }
 }
 
 /** Throws InvalidOptionsError after an interrupted `restoreBackup`: a start would create an empty cluster. */

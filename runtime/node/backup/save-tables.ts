@@ -35,6 +35,7 @@ import { systemEnvironment } from '../system/system-environment.ts';
 import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
 import type { Mark } from './backup-headers.ts';
+import type { KeptFile } from './kept-files.ts';
 import { isDamage, type Replica, replay, replayIfIntact, type StoppedReplicas } from './replay-replica.ts';
 
 export interface SavedTable {
@@ -45,6 +46,7 @@ export interface SavedTable {
   /** The number of replicas that were saved, and of shards that the table has. */
   readonly replicas: number;
   readonly shards: number;
+  readonly kept: KeptFile | null;
 }
 
 export interface SavedGroups {
@@ -52,6 +54,7 @@ export interface SavedGroups {
   readonly items: readonly string[];
   /** Each names a group that was left out, and says why. */
   readonly skipped: readonly string[];
+  readonly kept: KeptFile | null;
 }
 
 export interface SaveTablesOptions extends Pick<StoppedReplicas, 'dataDir' | 'machines'> {
@@ -131,7 +134,7 @@ async function saveGroups(
     ...tables.flatMap(({ name }) => (name === null ? [] : [{ name }])),
   ];
   const file = join(host.outputDir, `${fileNameOf(member)}.backup`);
-  await writeBackup(
+  const { kept } = await writeBackup(
     systemEnvironment,
     file,
     { member, cluster, createdMs: Date.now(), missing, directory, isSaved: true },
@@ -143,7 +146,7 @@ async function saveGroups(
       }
     },
   );
-  return { file, items: [...replicas.keys()].map((group) => labelOf({ group })), skipped };
+  return { file, items: [...replicas.keys()].map((group) => labelOf({ group })), skipped, kept };
 }
 
 function reasonToSkip(cause: unknown): string {
@@ -179,13 +182,13 @@ async function saveTable(
   const origin = JSON.stringify([cluster, name, record.firstVersion ?? 0]);
   const file = join(host.outputDir, `${fileNameOf(name)}.${fileNameOf(nodeId)}.table`);
   const shards = activeShards(record).map(({ id }) => id);
-  const counts = await writeBackup(
+  const { result: counts, kept } = await writeBackup(
     systemEnvironment,
     file,
     { ...headerOf(name, record), origin, cluster, shards, directory },
     (writer) => saveShards(host, writer, { label: name, shards, migrations: record.underWay }),
   );
-  return { name, file, ...counts, shards: record.parts.length };
+  return { name, file, ...counts, shards: record.parts.length, kept };
 }
 
 /** A shard does not know its table. The restore learns that from the files of the other hosts. */
@@ -194,10 +197,10 @@ async function saveWithoutDirectory(host: StoppedHost): Promise<SavedTable> {
   const file = join(host.outputDir, `${fileNameOf(nodeId)}.shards`);
   const groups = [...host.log.groups.keys()].filter((name) => name.startsWith(SHARD_GROUP_PREFIX));
   const shards = groups.map((name) => Number(name.slice(SHARD_GROUP_PREFIX.length)));
-  const counts = await writeBackup(systemEnvironment, file, { cluster }, (writer) =>
+  const { result: counts, kept } = await writeBackup(systemEnvironment, file, { cluster }, (writer) =>
     saveShards(host, writer, { label: 'unknown table', shards, migrations: [] }),
   );
-  return { name: null, file, ...counts, shards: shards.length };
+  return { name: null, file, ...counts, shards: shards.length, kept };
 }
 
 interface ShardsToSave {

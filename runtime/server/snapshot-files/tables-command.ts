@@ -34,6 +34,7 @@ function saveCommand(): Command {
 
 async function save(outputDir: string, { dataDir, machines: modules = [] }: SaveFlags): Promise<void> {
   const { saveTables } = await loadForCommand(() => import('../../node/backup/save-tables.ts'));
+  const { keptLines } = await loadForCommand(() => import('../../node/backup/kept-files.ts'));
   const { loadMachines } = await loadForCommand(() => import('../../node/open/load-machines.ts'));
   const machines = (await Promise.all(modules.map((path) => loadMachines(pathToFileURL(path).href)))).flat();
   const onProgress = (line: string) => say(visibleText(line));
@@ -52,6 +53,7 @@ async function save(outputDir: string, { dataDir, machines: modules = [] }: Save
   if (groups === null) lines.push('This host has no maps, typed machines or groups.');
   for (const item of groups?.items ?? []) lines.push(`Saved ${item} to ${groups?.file}.`);
   for (const skipped of groups?.skipped ?? []) lines.push(`NOT SAVED: ${skipped}`);
+  for (const saved of [...tables, groups]) lines.push(...keptLines(saved?.kept ?? null));
   lines.push('Save every other host that is left, then pass all files to raftchart admin restore.');
   process.stdout.write(`${lines.map(visibleText).join('\n')}\n`);
 }

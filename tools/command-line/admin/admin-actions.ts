@@ -5,6 +5,7 @@ import { messageOf } from '../../../runtime/base/value-kinds.ts';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
 import { checkBackup, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
+import { keptLines } from '../../../runtime/node/backup/kept-files.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
 import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
@@ -151,7 +152,8 @@ const actions = {
       return Promise.race([ask(flags, request, { progress: onStep, chunk }), interrupted]);
     };
     const contents = await saveBackup(systemEnvironment, file, download, { onProgress });
-    return { json: contents, lines: [...contentsLines(contents), '', `Saved and checked ${file}.`] };
+    const lines = [...contentsLines(contents), '', ...keptLines(contents.kept), `Saved and checked ${file}.`];
+    return { json: contents, lines };
   },
 
   async verify([files]: [string[]]): Promise<Report> {

@@ -29,6 +29,7 @@ export async function runAdminCommand(target: AdminTarget, request: AdminRequest
     case 'backup':
       await streamBackup(member, output.chunk, {
         allowMissing: request.allowMissing,
+        signal: output.signal,
         onProgress: ({ item, items, totalItems }) =>
           output.progress(`Saving ${item} (${items + 1} of ${totalItems})`),
       });

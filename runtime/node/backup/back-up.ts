@@ -79,10 +79,16 @@ export async function backUp(
 export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink, options: BackUpOptions) {
   const { signal, onProgress, allowMissing } = options;
   const createdMs = environmentOf(source).clock.unixMs();
-  const { groups, tables, missing, directory } =
+  const { groups, tables, restoring, missing, directory } =
     source instanceof RaftHost
       ? await dataOf(source, createdMs, allowMissing === true)
-      : { groups: new Map([[SHARED_GROUP, source]]), tables: [], missing: [], directory: null };
+      : {
+          groups: new Map([[SHARED_GROUP, source]]),
+          tables: [],
+          restoring: [],
+          missing: [],
+          directory: null,
+        };
   if (missing.length > 0 && allowMissing !== true) throw missingGroups(source.id, missing);
   let progress = { item: 'the header', items: -1, totalItems: groups.size + tables.length };
   const writer = new BackupWriter((bytes, offset) => {
@@ -100,6 +106,7 @@ export async function streamBackup(source: RaftNode | RaftHost, sink: BackupSink
     createdMs,
     directory,
     missing: missing.map((group) => ({ group })),
+    restoring,
   });
   for (const [group, node] of groups) {
     beginItem(labelOf({ group }));
@@ -147,12 +154,18 @@ async function dataOf(host: RaftHost, createdMs: number, allowMissing: boolean) 
       ? [DIRECTORY, SHARED_GROUP].includes(name) && !isInCluster
       : !groups.has(name);
   const missing = names.filter(isMissing);
-  if (!mayOpen(DIRECTORY)) return { groups, missing, tables: [], directory: null };
+  if (!mayOpen(DIRECTORY)) return { groups, missing, tables: [], restoring: [], directory: null };
   // A backup is no use of the internal groups, or the next one would need them.
   const tables = tablesOfHosts.get(host) ?? (await HostTables.of(host));
   const directory = await markOfTables(tables, createdMs);
-  const records = [...tables.directory.tables].filter(([, record]) => !record.isDropped && !record.restoring);
-  return { groups, missing, directory, tables: records.map(([name]) => new Table(tables, name)) };
+  const records = [...tables.directory.tables].filter(([, record]) => !record.isDropped);
+  return {
+    groups,
+    missing,
+    directory,
+    tables: records.flatMap(([name, { restoring }]) => (restoring ? [] : new Table(tables, name))),
+    restoring: records.flatMap(([name, { restoring }]) => (restoring ? name : [])),
+  };
 }
 
 /**

@@ -13,9 +13,9 @@ import {
   type StoredItem,
 } from './backup-file.ts';
 import { type GroupHeader, labelOf } from './backup-headers.ts';
-import { firstHeaders, mixtureIn } from './combine-files.ts';
+import { firstHeaders, isSaved, mixtureIn, newestCopy } from './combine-files.ts';
 import type { KeptFile } from './kept-files.ts';
-import { ancestorsAfter, markOf } from './lineage.ts';
+import { ancestorsAfter, latestHistory, markOf } from './lineage.ts';
 import { checkFiles, type RestoreTableOptions, sourcesOf, type TableSources } from './restore-table.ts';
 
 export { labelOf };
@@ -29,6 +29,8 @@ export interface BackupContents {
   readonly items: readonly { readonly item: string; readonly bytes: number }[];
   /** The groups, tables and key ranges that the cluster had, and the backup lacks. */
   readonly missing: readonly string[];
+  /** For the files of `raftchart tables save`: what they cannot know, and what comes from a backup instead. */
+  readonly warnings: readonly string[];
 }
 
 export interface BackUpResult extends BackupContents {
@@ -39,6 +41,8 @@ export interface BackUpResult extends BackupContents {
 export interface Backup extends BackupContents {
   readonly groups: ReadonlyMap<string, StoredItem<GroupHeader>>;
   readonly tables: readonly TableSources[];
+  /** The part of `missing` for which a restore is refused. */
+  readonly lacking: readonly string[];
   /** The ancestors of the history of a directory that is restored from this backup. */
   readonly directoryAncestors: readonly Point[];
   /** Describes files that seem to be of different backups, or is null. */
@@ -47,11 +51,12 @@ export interface Backup extends BackupContents {
   readonly digest: string;
 }
 
-export const contentsOf = ({ createdMs, history, items, missing }: Backup): BackupContents => ({
+export const contentsOf = ({ createdMs, history, items, missing, warnings }: Backup): BackupContents => ({
   createdMs,
   history,
   items,
   missing,
+  warnings,
 });
 
 /** Reads the files completely. Rejects with BackupFileError, or InvalidOptionsError if they do not match. */
@@ -94,11 +99,9 @@ export async function readBackup(
     throw invalidArgument(
       'Cannot combine these backups: they are not from the hosts of one cluster. Pass a single backup.',
     );
-  // The latest log wins, as in an election.
-  const copies = stored
-    .filter((item): item is StoredItem<GroupHeader> => 'group' in item.header)
-    .sort(({ header: one }, { header: other }) => one.term - other.term || one.index - other.index);
-  const groups = new Map(copies.map((item) => [item.header.group, item]));
+  const copies = stored.filter((item): item is StoredItem<GroupHeader> => 'group' in item.header);
+  const copiesOf = (group: string) => copies.filter(({ header }) => header.group === group);
+  const groups = new Map(copies.map(({ header: { group } }) => [group, newestCopy(copiesOf(group), stored)]));
   const names = new Set(stored.flatMap(({ header }) => ('name' in header ? [header.name] : [])));
   // Without any name, `sourcesOf` explains why these shards cannot be used.
   const isNameless = names.size === 0 && stored.some(isOfAllShards);
@@ -108,21 +111,52 @@ export async function readBackup(
   const missing = manifests
     .flatMap((manifest) => manifest.missing)
     .filter((item) => ('name' in item ? !names.has(item.name) : !hasGroup(item.group)));
+  const lacking = [
+    ...new Set(missing.map(labelOf)),
+    ...tables.flatMap(({ header, missing }) =>
+      missing.length > 0 ? [`key ranges of ${labelOf(header)}`] : [],
+    ),
+  ];
+  // A restore that has crashed leaves such a table behind. It must not get every later backup refused.
+  const restoring = new Set(
+    manifests.flatMap(({ restoring = [] }) => restoring).filter((name) => !names.has(name)),
+  );
+  const directories = firstHeaders(stored).flatMap(({ header }) => markOf(header) ?? []);
   const description = stored.map(({ header, bytes }) => JSON.stringify([header, bytes])).sort();
   return {
     groups,
     tables,
-    directoryAncestors: ancestorsAfter(firstHeaders(stored).flatMap(({ header }) => markOf(header) ?? [])),
-    history: stored.flatMap(({ header }) => markOf(header)?.history ?? [])[0] ?? null,
+    directoryAncestors: ancestorsAfter(directories),
+    history:
+      latestHistory(directories) ?? stored.flatMap(({ header }) => markOf(header)?.history ?? [])[0] ?? null,
     mixture: mixtureIn(stored),
     createdMs: first === undefined ? null : Math.min(...manifests.map(({ createdMs }) => createdMs)),
     items: [...groups.values(), ...tables].map(({ header, bytes }) => ({ item: labelOf(header), bytes })),
-    missing: [
-      ...new Set(missing.map(labelOf)),
-      ...tables.flatMap(({ header, missing }) =>
-        missing.length > 0 ? [`key ranges of ${labelOf(header)}`] : [],
-      ),
-    ],
+    lacking,
+    missing: [...lacking, ...[...restoring].map((name) => `${labelOf({ name })}, which was being restored`)],
+    warnings: warningsOf(stored, [...groups.values()], tables),
     digest: createHash('sha256').update(description.join()).digest('hex'),
   };
+}
+
+/** No host knows all groups, so the saved files cannot name one that only lost hosts had. */
+function warningsOf(
+  stored: readonly StoredItem[],
+  groups: readonly StoredItem<GroupHeader>[],
+  tables: readonly TableSources[],
+): readonly string[] {
+  const backups = firstHeaders(stored).filter(({ header }) => !isSaved(header));
+  if (backups.length === firstHeaders(stored).length) return [];
+  const uses = backups.flatMap(({ file }) => {
+    const labels = [
+      ...groups.filter((item) => item.file === file).map(({ header }) => labelOf(header)),
+      ...tables
+        .filter(({ ranges }) => ranges.some(({ source }) => source?.file === file))
+        .map(({ header }) => `key ranges of ${labelOf(header)}`),
+    ];
+    return labels.length === 0 ? [] : `Only as recent as the backup ${file.path}: ${labels.join(', ')}.`;
+  });
+  const unknown = 'A group that ran only on lost hosts is not among these, and cannot be named';
+  const hasBackup = backups.some(({ header }) => 'member' in header);
+  return [hasBackup ? `${unknown}, unless the backup has it.` : `${unknown}. Add your last backup.`, ...uses];
 }

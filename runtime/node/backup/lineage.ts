@@ -2,7 +2,14 @@
 
 import { defined } from '../../base/assert.ts';
 import { DIRECTORY, OWN_GROUPS } from '../../groups/raft-host.ts';
-import { descendsFrom, describeHistory, leaving, NO_ID, type Point } from '../cluster/history.ts';
+import {
+  descendsFrom,
+  describeHistory,
+  type History,
+  leaving,
+  NO_ID,
+  type Point,
+} from '../cluster/history.ts';
 import type { BackupHeader, Header, Mark } from './backup-headers.ts';
 
 /** Tables have the mark of the directory. A file of an earlier release tells at most its time. */
@@ -33,12 +40,25 @@ export function marksOf([first, ...rest]: readonly Header[]): ReadonlyMap<string
   );
 }
 
+/** The history that no other one continues. Of several, as of a group that was created again, the youngest. */
+export function latestHistory(marks: readonly (Mark | null)[]): History | null {
+  const histories = marks.flatMap((mark) => mark?.history ?? []);
+  const ends = histories.filter(({ id }) => !histories.some((other) => descendsFrom(other, id)));
+  return ends.sort((one, other) => other.beganMs - one.beganMs)[0] ?? null;
+}
+
+/** Log positions can be compared only within one history. A copy without an id may be of any. */
+export function ofLatestHistory<Copy>(copies: readonly Copy[], markOfCopy: (copy: Copy) => Mark | null) {
+  const id = latestHistory(copies.map(markOfCopy))?.id;
+  return copies.filter((copy) => (markOfCopy(copy)?.history?.id ?? id) === id);
+}
+
 /** The ancestors of a history that is restored from these marks of one group. */
-export function ancestorsAfter(marks: readonly Mark[]): readonly Point[] {
+export function ancestorsAfter(all: readonly Mark[]): readonly Point[] {
+  const marks = ofLatestHistory(all, (mark) => mark);
   const latest = (key: 'term' | 'index' | 'atMs') => Math.max(...marks.map((mark) => mark[key]));
-  const history = marks.find((mark) => mark.history !== null)?.history;
   const point = { term: latest('term'), index: latest('index'), atMs: latest('atMs') };
-  return marks.length === 0 ? [] : leaving(history, { ...point, checksum: marks[0]?.checksum });
+  return marks.length === 0 ? [] : leaving(latestHistory(marks), { ...point, checksum: marks[0]?.checksum });
 }
 
 /** Why a file with the headers `next` must not replace one with the headers `old`; null if it may. */
@@ -50,10 +70,12 @@ export function reasonToRefuse(old: readonly Header[], next: readonly Header[]):
   if (common.length === 0 && before.size > 0) return 'it has only groups that the new backup lacks';
   const pairs = common.map(([group, mark]) => ({ group, mark, later: defined(now.get(group)) }));
   const isOurs = pairs.some(({ mark, later }) => mark.history !== null && continues(mark, later));
+  const areSaved = [old, next].every(([first]) => first !== undefined && 'origin' in first);
   for (const { group, mark, later } of pairs) {
     // Once one group shows that the file is of this cluster, another may have been deleted and created again.
     if (isOurs && !group.startsWith(OWN_GROUPS) && !isRelated(mark, later)) continue;
-    const reason = reasonOf(mark, later);
+    // A recovery must not stop at the saved file of a table that was dropped since. That file is kept.
+    const reason = reasonOf(areSaved ? { ...mark, firstVersion: undefined } : mark, later);
     if (reason !== null) return reason;
   }
   return null;

@@ -60,16 +60,16 @@ export async function restoreBackupIn(
         'the data directory.',
     );
   const backup = await BackupReader.using(environment, paths, (readers) => readBackup(readers, options));
-  const [contents, { mixture }] = [contentsOf(backup), backup];
+  const [contents, { mixture, lacking }] = [contentsOf(backup), backup];
   if (mixture !== null && options.allowMissing !== true)
     throw invalidArgument(
       `Cannot combine these backups: ${mixture}. Pass only the files of one backup. Or set allowMissing ` +
         '(--allow-missing), to take each group and table from the newest file that has it.',
     );
-  if (contents.missing.length > 0 && options.allowMissing !== true)
+  if (lacking.length > 0 && options.allowMissing !== true)
     throw invalidArgument(
-      `Cannot restore everything: the backup lacks ${contents.missing.join(', ')}. Add the files of other ` +
-        'hosts, or set allowMissing (--allow-missing) to restore the rest.',
+      `Cannot restore everything: the backup lacks ${lacking.join(', ')}. Add the files of other ` +
+        'hosts or your last backup, or set allowMissing (--allow-missing) to restore the rest.',
     );
   const isUsed = [VOTE_FILE, STAGED].some((name) => environment.files.exists(join(dataDir, name)));
   if (isUsed || readIdentity(environment.files, dataDir) !== null)

@@ -1,5 +1,6 @@
 /** Creates a table from a backup, or from the files that were saved from the hosts of a lost cluster. */
 
+import { defined } from '../../base/assert.ts';
 import { OutcomeUnknownError } from '../../base/errors.ts';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
@@ -20,8 +21,8 @@ import { environmentOf } from '../system/system-environment.ts';
 import { BackupReader, isOfAllShards, type StoredItem, type StoredSection } from './backup-file.ts';
 import type { BackupHeader } from './backup-headers.ts';
 import { type ChosenRange, chooseSections } from './choose-sections.ts';
-import { checkOneHistory, firstHeaders, newestFirst } from './combine-files.ts';
-import { ancestorsAfter, markOf } from './lineage.ts';
+import { checkOneHistory, firstHeaders, headerOfFile, newestFirst } from './combine-files.ts';
+import { ancestorsAfter, continues, markOf, markOfTable, ofLatestHistory } from './lineage.ts';
 import { writeRows } from './write-rows.ts';
 
 export interface RestoreProgress {
@@ -133,7 +134,8 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
       'name' in item.header && item.header.name === (name ?? item.header.name),
   );
   const unnamed = items.filter(isOfAllShards);
-  const copies = newestFirst(named, items);
+  const markOfFile = (item: StoredItem) => markOf(headerOfFile(item, items));
+  const copies = newestFirst(ofLatestHistory(named, markOfFile), items);
   const [first] = copies;
   if (first === undefined) throw noTable(items, name);
   const { header } = first;
@@ -153,10 +155,20 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
     .filter(
       (item) => item.header.origin === header.origin || item.header.firstVersion === header.firstVersion,
     );
+  // The backup from which the table was restored, or an earlier one.
+  const markOfCopy = (item: StoredItem<BackupHeader>) => markOfTable(item.header, defined(markOfFile(item)));
+  const original = newestFirst(named, items).find(
+    (item) =>
+      item.header.origin === undefined &&
+      !used.includes(item) &&
+      continues(markOfCopy(item), markOfCopy(first)),
+  );
   const shards = new Set(used.flatMap((item) => item.header.shards ?? []));
   const ranges = chooseSections([
     ...used.flatMap(({ sections }) => sections),
     ...unnamed.flatMap(({ sections }) => sections.filter(({ shard }) => shards.has(shard))),
+    // The shards and epochs of that table say nothing about this one, so its rows only fill gaps.
+    ...(original?.sections ?? []).map((section) => ({ ...section, shard: -1, epoch: -1 })),
   ]);
   const missing = ranges.filter(({ source }) => source === undefined).map((range) => describe(header, range));
   return {
@@ -176,10 +188,12 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
 function mayCombine(copies: readonly StoredItem<BackupHeader>[], haveSameName: boolean): boolean {
   const origins = new Set(copies.map(({ header }) => header.origin));
   const hasBackup = origins.delete(undefined);
-  if (copies.length === 1 || !hasBackup) return origins.size <= 1;
+  if (copies.length === 1 || (!hasBackup && origins.size === 1)) return true;
   // The files of earlier releases lack the revisions by which a backup could be compared with a replica.
   const haveRevisions = copies.every(({ header }) => header.firstVersion !== undefined);
-  return haveSameName && (origins.size === 0 || (origins.size === 1 && haveRevisions));
+  // Saved files of a dropped table and of its successor differ only in that version.
+  const clusters = new Set(copies.flatMap(({ header }) => header.cluster ?? []));
+  return haveSameName && (origins.size === 0 || (clusters.size <= 1 && haveRevisions));
 }
 
 function noTable(items: readonly StoredItem[], name: string | undefined) {

@@ -9,6 +9,7 @@ import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { DIRECTORY, OWN_GROUPS, SHARED_GROUP } from '../../groups/raft-host.ts';
 import { decode } from '../../member/maps/map-values.ts';
 import { keysWith, prefixOf, textOfKey } from '../../member/store-keys.ts';
+import { isRestoredMarker } from '../../raft/restored-marker.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
@@ -82,8 +83,11 @@ export async function saveTables(options: SaveTablesOptions) {
     log.load(data);
     makeDirectory(options.outputDir);
     const directory = log.groups.has(DIRECTORY) ? await replayIfIntact(host, DIRECTORY) : null;
-    const tables = directory === null ? [] : await saveAllTables(host, directory);
-    return { tables, groups: await saveGroups(host, tables, directory ? markOfReplica(directory) : null) };
+    const records = directory ? recordsIn(directory).filter(([, record]) => record.isDropped !== true) : [];
+    const restoring = records.flatMap(([name, record]) => (record.restoring === undefined ? [] : name));
+    const tables = directory === null ? [] : await saveAllTables(host, directory, records);
+    const groups = await saveGroups(host, tables, restoring, directory ? markOfReplica(directory) : null);
+    return { tables, restoring, groups };
   };
   // The shared log finds out which groups are affected by lost records.
   return await readDirectory(options.dataDir, withoutSizeLimit(codec), save, () => undefined);
@@ -97,11 +101,12 @@ function markOfReplica({ read, index }: Replica): Mark {
 async function saveAllTables(
   host: StoppedHost,
   directory: Replica | undefined,
+  records: ReturnType<typeof recordsIn>,
 ): Promise<readonly SavedTable[]> {
   if (directory === undefined) return [await saveWithoutDirectory(host)];
   const saved: SavedTable[] = [];
-  for (const [name, record] of recordsIn(directory))
-    if (record.isDropped !== true && record.restoring === undefined)
+  for (const [name, record] of records)
+    if (record.restoring === undefined)
       saved.push(await saveTable(host, name, record, markOfReplica(directory)));
   return saved;
 }
@@ -115,6 +120,7 @@ type ShardReplica = Pick<Replica, 'read' | 'term' | 'index'> & Pick<Section, 'sh
 async function saveGroups(
   host: StoppedHost,
   tables: readonly SavedTable[],
+  restoring: readonly string[],
   directory: Mark | null,
 ): Promise<SavedGroups | null> {
   const { clusterId: cluster, nodeId: member } = host.identity;
@@ -123,21 +129,23 @@ async function saveGroups(
   );
   if (names.length === 0) return null;
   const replicas = new Map<string, Replica>();
-  const skipped: string[] = [];
-  for (const group of names)
-    await replay(host, group).then(
-      (replica) => replicas.set(group, replica),
-      (cause: unknown) => skipped.push(`${labelOf({ group })}: ${reasonToSkip(cause)}`),
-    );
+  const reasons = new Map<string, string>();
+  for (const group of names) {
+    const replica = await replay(host, group).catch(reasonToSkip);
+    if (typeof replica === 'string') reasons.set(group, replica);
+    else if (replica.index > 0) replicas.set(group, replica);
+    else if (!mayBeReserved(host, group)) reasons.set(group, 'this host has never received its data.');
+  }
+  const skipped = [...reasons].map(([group, reason]) => `${labelOf({ group })}: ${reason}`);
   const missing = [
-    ...names.filter((group) => !replicas.has(group)).map((group) => ({ group })),
+    ...[...reasons.keys()].map((group) => ({ group })),
     ...tables.flatMap(({ name }) => (name === null ? [] : [{ name }])),
   ];
   const file = join(host.outputDir, `${fileNameOf(member)}.backup`);
   const { kept } = await writeBackup(
     systemEnvironment,
     file,
-    { member, cluster, createdMs: Date.now(), missing, directory, isSaved: true },
+    { member, cluster, createdMs: Date.now(), missing, restoring, directory, isSaved: true },
     async (writer) => {
       for (const [group, { term, index, voters, read, snapshot }] of replicas) {
         const history = historyIn(read(readHistory));
@@ -147,6 +155,11 @@ async function saveGroups(
     },
   );
   return { file, items: [...replicas.keys()].map((group) => labelOf({ group })), skipped, kept };
+}
+
+/** A restore reserves the name of each group on every host, and that outlasts the group's deletion. */
+function mayBeReserved({ log }: StoppedHost, group: string): boolean {
+  return group !== SHARED_GROUP && log.groups.get(group)?.initialVoters.some(isRestoredMarker) === true;
 }
 
 function reasonToSkip(cause: unknown): string {

@@ -38,7 +38,7 @@ async function save(outputDir: string, { dataDir, machines: modules = [] }: Save
   const { loadMachines } = await loadForCommand(() => import('../../node/open/load-machines.ts'));
   const machines = (await Promise.all(modules.map((path) => loadMachines(pathToFileURL(path).href)))).flat();
   const onProgress = (line: string) => say(visibleText(line));
-  const { tables, groups } = await saveTables({ dataDir, outputDir, machines, onProgress }).catch(
+  const { tables, restoring, groups } = await saveTables({ dataDir, outputDir, machines, onProgress }).catch(
     (thrown) => {
       throw explainFailure(thrown, dataDir);
     },
@@ -53,8 +53,12 @@ async function save(outputDir: string, { dataDir, machines: modules = [] }: Save
   if (groups === null) lines.push('This host has no maps, typed machines or groups.');
   for (const item of groups?.items ?? []) lines.push(`Saved ${item} to ${groups?.file}.`);
   for (const skipped of groups?.skipped ?? []) lines.push(`NOT SAVED: ${skipped}`);
+  for (const name of restoring) lines.push(`NOT SAVED: the table "${name}": it was being restored.`);
   for (const saved of [...tables, groups]) lines.push(...keptLines(saved?.kept ?? null));
-  lines.push('Save every other host that is left, then pass all files to raftchart admin restore.');
+  lines.push(
+    'A group that ran only on lost hosts is not among these, and cannot be named. Only a backup has it.',
+    'Save every other host that is left, then pass all files and your last backup to raftchart admin restore.',
+  );
   process.stdout.write(`${lines.map(visibleText).join('\n')}\n`);
 }
 

@@ -5,10 +5,15 @@ import { describe, expect, it } from 'vitest';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
+import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import { restoreTable } from '../../../runtime/node/backup/restore-table.ts';
+import type { ByteString } from '../../../runtime/store/byte-string.ts';
+import { createTable } from '../../../runtime/tables/create-table.ts';
 import { dropTable } from '../../../runtime/tables/drop-table.ts';
+import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { newDirectory } from '../../setup/new-directory.ts';
 import { LibraryCluster, newFile } from './library-cluster.ts';
 
 const ordersOf = (host: RaftHost) => whenPossible(() => openTable(host, 'orders', { splitBy: 'range' }));
@@ -46,6 +51,23 @@ describe('the previous file is kept', () => {
     expect(kept?.only).toEqual(['the group "audit"', 'the table "orders"']);
     expect(readFileSync(`${kept?.file}`)).toEqual(previous);
     expect((await backUp(h2, file)).kept).toBeNull();
+  });
+
+  it('if a table is being restored, which the new backup names without being refused for it', async () => {
+    const { host, file } = await backedUp();
+    await dropTable(host, 'orders');
+    await createTable(
+      await HostTables.of(host),
+      'orders',
+      { splitBy: 'range' },
+      { restoring: 'crashed', starts: ['' as ByteString] },
+    );
+
+    const { kept, missing } = await backUp(host, file);
+
+    expect(kept?.only).toEqual(['the table "orders"']);
+    expect(missing).toEqual(['the table "orders", which was being restored']);
+    expect(await restoreBackup(file, newDirectory())).toMatchObject({ missing });
   });
 
   it('if a table was restored from an older file', async () => {

@@ -1,7 +1,7 @@
 /** `raftchart admin` against nodes and hosts in this process. */
 
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -12,6 +12,8 @@ import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { toJson } from '../../../runtime/node/base/json.ts';
+import { runAdminCommand } from '../../../runtime/node/client-port/admin/admin-commands.ts';
+import type { AdminTarget } from '../../../runtime/node/client-port/admin/admin-status.ts';
 import { encodeHeader } from '../../../runtime/node/clients/protocol.ts';
 import { DiskFullError } from '../../../runtime/raft/storage/storage-errors.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
@@ -209,6 +211,45 @@ it('`raftchart snapshot save` says that it leaves out the maps of a node', async
   const { stderr } = await run('snapshot', 'save', newFile(), '--data-dir', cluster.dataDirOf('n1'));
 
   expect(stderr).toContain('does NOT include the maps');
+});
+
+it('a member ends a backup that was cancelled', async () => {
+  const [member] = (await withKeys('n1')).nodes;
+  const signal = AbortSignal.abort(new Error('cancelled'));
+  const output = { signal, progress() {}, entry: async () => {}, chunk: async () => {} };
+
+  const backup = runAdminCommand(
+    { member } as AdminTarget,
+    { command: 'backup', allowMissing: false },
+    output,
+  );
+
+  await expect(backup).rejects.toThrow('cancelled');
+});
+
+it('the commands name a file that they keep, and what a recovery cannot know', async () => {
+  const [cluster, file, saved] = [await LibraryCluster.prepare('h1'), newFile(), newDirectory()];
+  const { admin } = operatorOf(cluster);
+  const save = () => run('tables', 'save', saved, '--data-dir', cluster.dataDirOf('h1'));
+  const first = await cluster.host('h1');
+  const audit = openMap(await first.openGroup('audit'), 'audit');
+  for (const map of [audit, openMap(first, 'settings')]) await whenPossible(() => map.set('key', 1));
+  await admin('backup', file);
+  await first.close();
+  await save();
+  const second = await cluster.host('h1');
+  await second.removeGroup('audit');
+
+  const backup = await admin('backup', file);
+  await second.close();
+  const { stdout } = await save();
+  const files = readdirSync(saved).map((name) => join(saved, name));
+  const restore = await admin('restore', ...files, file, '--data-dir', newDirectory());
+
+  for (const text of [backup.text, stdout])
+    expect(text).toMatch(/KEPT: .*backup\.kept-1-.* the group "audit"/);
+  for (const text of [stdout, restore.text]) expect(text).toContain('A group that ran only on lost hosts');
+  expect([backup.code, restore.code]).toEqual([0, 0]);
 });
 
 describe('on hosts', () => {

@@ -79,7 +79,7 @@ const versionLines = ({ member, raftchartVersion }: AdminStatus) =>
 const historyLines = (history: History | null | undefined) =>
   history ? [`It has ${describeHistory(history)}.`] : [];
 
-export function contentsLines({ createdMs, history, items, missing }: BackupContents): string[] {
+export function contentsLines({ createdMs, history, items, missing, warnings }: BackupContents): string[] {
   return [
     ...(createdMs === null ? [] : [`Backup of ${new Date(createdMs).toISOString()}`]),
     ...historyLines(history),
@@ -92,5 +92,6 @@ export function contentsLines({ createdMs, history, items, missing }: BackupCont
       ? ['NOT INCLUDED: maps, typed machines and groups, which are in a .backup file']
       : []),
     ...missing.map((item) => `NOT INCLUDED: ${item}`),
+    ...warnings.map((warning) => `WARNING: ${warning}`),
   ];
 }

@@ -77,7 +77,7 @@ export async function backUpTable<Value>(
   const mark = await markOfTables(await HostTables.of(table.host), environment.clock.unixMs());
   const header = headerOf(name, access.record());
   const { history } = markOfTable(header, mark);
-  // No file is ever kept: the previous one is replaced only if it is of this table, and this one has all keys.
+  // No file is ever kept: only one of this very table is replaced, and the new one has all key ranges.
   const { result } = await writeBackup(
     environment,
     file,

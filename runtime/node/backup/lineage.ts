@@ -40,7 +40,7 @@ export function marksOf([first, ...rest]: readonly Header[]): ReadonlyMap<string
   );
 }
 
-/** The history that no other one continues. Of several, as of a group that was created again, the youngest. */
+/** The history that no other one continues. If a group was created again, that is the youngest. */
 export function latestHistory(marks: readonly (Mark | null)[]): History | null {
   const histories = marks.flatMap((mark) => mark?.history ?? []);
   const ends = histories.filter(({ id }) => !histories.some((other) => descendsFrom(other, id)));

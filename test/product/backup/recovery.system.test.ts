@@ -10,6 +10,7 @@ import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import { saveTables } from '../../../runtime/node/backup/save-tables.ts';
 import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
+import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { LibraryCluster, newFile } from './library-cluster.ts';
@@ -33,6 +34,8 @@ async function start(...files: string[]) {
     ? LibraryCluster.restored(files, 'h1', 'h2')
     : LibraryCluster.prepare('h1', 'h2'));
   const [h1, h2] = (await cluster.hosts()) as [RaftHost, RaftHost];
+  // A table gets replicas only on the hosts that have joined the directory.
+  await Promise.all([h1, h2].map((host) => whenPossible(() => tablesStatus(host))));
   /** Stops both hosts, and resolves with all files in the directory. */
   const save = async (id: string, outputDir = newDirectory()) => {
     await Promise.all([h1.close(), h2.close()]);

@@ -19,10 +19,11 @@ import type { KvResult } from '../../store/results.ts';
 import type { StoredData } from '../storage/read-directory.ts';
 import { readGroup } from '../storage/shared-log/read-group.ts';
 import type { SharedLog } from '../storage/shared-log/shared-log.ts';
-import { systemClock } from '../system/system-clock.ts';
+import type { Environment } from '../system/environment.ts';
 import type { GroupHeader } from './backup-headers.ts';
 
 export interface StoppedReplicas {
+  readonly environment: Environment;
   readonly dataDir: string;
   readonly identity: Pick<StoredData, 'clusterId' | 'nodeId'>;
   readonly log: SharedLog;
@@ -38,10 +39,10 @@ export interface Replica extends Pick<GroupHeader, 'term' | 'index' | 'voters'> 
 
 /** Applies the whole log: the commit index is not stored, so possibly uncommitted entries are included. */
 export function replay(
-  { dataDir, identity, log, machines = [] }: StoppedReplicas,
+  { environment, dataDir, identity, log, machines = [] }: StoppedReplicas,
   name: string,
 ): Promise<Replica> {
-  return readGroup({ directory: dataDir, identity, log, name }, async (storage) => {
+  return readGroup(environment.files, { directory: dataDir, identity, log, name }, async (storage) => {
     const stateMachine = new NodeMachine(
       absentMachine,
       { nowMs: () => 0, defer: (work) => work() },
@@ -53,7 +54,7 @@ export function replay(
     const { snapshot, log: entries } = storage.image;
     const id = identity.nodeId as NodeId;
     if (snapshot !== null)
-      await restoreStateMachine({ id, storage, clock: systemClock, stateMachine }, snapshot);
+      await restoreStateMachine({ id, storage, clock: environment.clock, stateMachine }, snapshot);
     let last = { term: snapshot?.lastIncludedTerm ?? 0, index: snapshot?.lastIncludedIndex ?? 0 };
     for (const entry of entries) {
       if (entry.index <= last.index) continue;

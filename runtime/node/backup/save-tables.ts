@@ -26,12 +26,12 @@ import {
 import { zlibChecksum } from '../base/zlib-checksum.ts';
 import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
 import { historyIn, readHistory } from '../data-directory/stored-history.ts';
-import { readDirectory, type StoredData } from '../storage/read-directory.ts';
+import { readUnlocked, type StoredData, whileUnused } from '../storage/read-directory.ts';
 import { withoutSizeLimit } from '../storage/shared-log/log-size.ts';
 import { hasGroups } from '../storage/shared-log/read-group.ts';
 import { SharedLog } from '../storage/shared-log/shared-log.ts';
-import { makeDirectory } from '../system/file-system.ts';
-import { systemClock } from '../system/system-clock.ts';
+import type { Environment } from '../system/environment.ts';
+import { readingFileSystem } from '../system/file-system.ts';
 import { systemEnvironment } from '../system/system-environment.ts';
 import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
@@ -75,26 +75,43 @@ const ROWS_PER_PAGE = 500;
  */
 export async function saveTables(options: SaveTablesOptions) {
   if (!hasGroups(options.dataDir)) throw noTables(options.dataDir);
+  const files = { ...systemEnvironment.files, open: readingFileSystem.open };
+  return await whileUnused(options.dataDir, () => saveTablesIn({ ...systemEnvironment, files }, options));
+}
+
+/** No host may use the data directory meanwhile. */
+export async function saveTablesIn(environment: Environment, options: SaveTablesOptions) {
+  const { files, clock } = environment;
   const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
   const save = async (data: StoredData) => {
     const { clusterId, nodeId } = data;
-    const log = new SharedLog({ directory: options.dataDir, clusterId, nodeId, codec, clock: systemClock });
-    const host = { ...options, identity: { clusterId, nodeId }, log };
+    const log = new SharedLog({ directory: options.dataDir, clusterId, nodeId, codec, clock });
+    const host = { ...options, environment, identity: { clusterId, nodeId }, log };
     log.load(data);
-    makeDirectory(options.outputDir);
+    files.makeDirectory(options.outputDir);
     const directory = log.groups.has(DIRECTORY) ? await replayIfIntact(host, DIRECTORY) : null;
     const records = directory ? recordsIn(directory).filter(([, record]) => record.isDropped !== true) : [];
     const restoring = records.flatMap(([name, record]) => (record.restoring === undefined ? [] : name));
     const tables = directory === null ? [] : await saveAllTables(host, directory, records);
-    const groups = await saveGroups(host, tables, restoring, directory ? markOfReplica(directory) : null);
+    const groups = await saveGroups(
+      host,
+      tables,
+      restoring,
+      directory ? markOfReplica(host, directory) : null,
+    );
     return { tables, restoring, groups };
   };
   // The shared log finds out which groups are affected by lost records.
-  return await readDirectory(options.dataDir, withoutSizeLimit(codec), save, () => undefined);
+  return await readUnlocked(
+    { files, directory: options.dataDir },
+    withoutSizeLimit(codec),
+    save,
+    () => undefined,
+  );
 }
 
-function markOfReplica({ read, index }: Replica): Mark {
-  return { history: historyIn(read(readHistory)), term: 0, index, atMs: Date.now() };
+function markOfReplica(host: StoppedHost, { read, index }: Replica): Mark {
+  return { history: historyIn(read(readHistory)), term: 0, index, atMs: host.environment.clock.unixMs() };
 }
 
 /** `directory` is undefined if its replica is damaged. */
@@ -107,7 +124,7 @@ async function saveAllTables(
   const saved: SavedTable[] = [];
   for (const [name, record] of records)
     if (record.restoring === undefined)
-      saved.push(await saveTable(host, name, record, markOfReplica(directory)));
+      saved.push(await saveTable(host, name, record, markOfReplica(host, directory)));
   return saved;
 }
 
@@ -143,9 +160,17 @@ async function saveGroups(
   ];
   const file = join(host.outputDir, `${fileNameOf(member)}.backup`);
   const { kept } = await writeBackup(
-    systemEnvironment,
+    host.environment,
     file,
-    { member, cluster, createdMs: Date.now(), missing, restoring, directory, isSaved: true },
+    {
+      member,
+      cluster,
+      createdMs: host.environment.clock.unixMs(),
+      missing,
+      restoring,
+      directory,
+      isSaved: true,
+    },
     async (writer) => {
       for (const [group, { term, index, voters, read, snapshot }] of replicas) {
         const history = historyIn(read(readHistory));
@@ -196,7 +221,7 @@ async function saveTable(
   const file = join(host.outputDir, `${fileNameOf(name)}.${fileNameOf(nodeId)}.table`);
   const shards = activeShards(record).map(({ id }) => id);
   const { result: counts, kept } = await writeBackup(
-    systemEnvironment,
+    host.environment,
     file,
     { ...headerOf(name, record), origin, cluster, shards, directory },
     (writer) => saveShards(host, writer, { label: name, shards, migrations: record.underWay }),
@@ -210,7 +235,7 @@ async function saveWithoutDirectory(host: StoppedHost): Promise<SavedTable> {
   const file = join(host.outputDir, `${fileNameOf(nodeId)}.shards`);
   const groups = [...host.log.groups.keys()].filter((name) => name.startsWith(SHARD_GROUP_PREFIX));
   const shards = groups.map((name) => Number(name.slice(SHARD_GROUP_PREFIX.length)));
-  const { result: counts, kept } = await writeBackup(systemEnvironment, file, { cluster }, (writer) =>
+  const { result: counts, kept } = await writeBackup(host.environment, file, { cluster }, (writer) =>
     saveShards(host, writer, { label: 'unknown table', shards, migrations: [] }),
   );
   return { name: null, file, ...counts, shards: shards.length, kept };

@@ -10,7 +10,7 @@ import {
   StorageFailedError,
   StorageLockedError,
 } from '../../raft/storage/storage-errors.ts';
-import { readingFileSystem as files } from '../system/file-system.ts';
+import { type FileSystem, readingFileSystem } from '../system/file-system.ts';
 import { throwIfInUse } from '../system/lock/directory-lock.ts';
 import { readLog } from './log/log-recovery.ts';
 import { SnapshotDirectory } from './snapshots/snapshot-directory.ts';
@@ -37,20 +37,28 @@ export async function readDirectory<Result>(
   use: (data: StoredData) => Promise<Result>,
   onLostEntries: OnLostEntries = null,
 ): Promise<Result> {
-  throwIfInUse(files, directory);
+  return await whileUnused(directory, () =>
+    readUnlocked({ files: readingFileSystem, directory }, codec, use, onLostEntries),
+  );
+}
+
+/** Rejects with StorageLockedError if a server uses the directory before `read` has settled. */
+export async function whileUnused<Result>(directory: string, read: () => Promise<Result>): Promise<Result> {
+  throwIfInUse(readingFileSystem, directory);
   const before = fingerprintOf(directory);
   // Without a lock, a server may have written concurrently. Both a result and an error are then meaningless.
-  return await readUnlocked(directory, codec, use, onLostEntries).finally(() => {
+  return await read().finally(() => {
     if (fingerprintOf(directory) === before) return;
-    throwIfInUse(files, directory);
+    throwIfInUse(readingFileSystem, directory);
     const error = new StorageLockedError(directory, 0);
     error.message = `Cannot read ${directory}: it changed while it was read. Stop the server that uses it.`;
     throw error;
   });
 }
 
-async function readUnlocked<Result>(
-  directory: string,
+/** Like `readDirectory`, for a caller that knows that no server uses the directory. */
+export async function readUnlocked<Result>(
+  { files, directory }: { readonly files: FileSystem; readonly directory: string },
   codec: EntryCodec,
   use: (data: StoredData) => Promise<Result>,
   onLostEntries: OnLostEntries,
@@ -90,5 +98,5 @@ function fingerprintOf(directory: string): string {
     const stats = statSync(join(directory, name), { throwIfNoEntry: false });
     return stats?.isFile() === true ? [`${name} ${stats.size} ${stats.mtimeMs}`] : [];
   };
-  return files.list(directory).toSorted().flatMap(describe).join('\n');
+  return readingFileSystem.list(directory).toSorted().flatMap(describe).join('\n');
 }

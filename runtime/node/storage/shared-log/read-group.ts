@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import { continuesSnapshot } from '../../../raft/storage/snapshot-continuity.ts';
 import { StorageFailedError } from '../../../raft/storage/storage-errors.ts';
-import { readingFileSystem as files } from '../../system/file-system.ts';
+import type { Environment } from '../../system/environment.ts';
+import { readingFileSystem } from '../../system/file-system.ts';
 import type { StoredData } from '../read-directory.ts';
 import { SnapshotDirectory } from '../snapshots/snapshot-directory.ts';
 import type { GroupLog } from './group-log.ts';
@@ -11,7 +12,7 @@ import { type GroupStorageOptions, lostRecords, missingEntries, snapshotDirector
 
 /** Tells the directory of a host from that of a node, whose log would look like a damaged shared log. */
 export function hasGroups(directory: string): boolean {
-  return existsSync(directory) && files.list(directory).some((name) => name.startsWith('group-'));
+  return existsSync(directory) && readingFileSystem.list(directory).some((name) => name.startsWith('group-'));
 }
 
 /**
@@ -19,6 +20,7 @@ export function hasGroups(directory: string): boolean {
  * settles. The group must exist in `log`. Rejects with DamagedStorageError.
  */
 export async function readGroup<Result>(
+  files: Environment['files'],
   options: Pick<GroupStorageOptions, 'directory' | 'identity' | 'log' | 'name'>,
   use: (data: Pick<StoredData, 'image' | 'readSnapshot'>) => Promise<Result>,
 ): Promise<Result> {
@@ -34,7 +36,7 @@ export async function readGroup<Result>(
   );
   try {
     // The host may have stopped after it logged a new group, but before it created the group's directory.
-    if (existsSync(directory)) snapshots.open();
+    if (files.exists(directory)) snapshots.open();
     snapshots.assertNoGap(group.before);
     const entries = group.open();
     if (entries === undefined) throw missingEntries(directory, group);

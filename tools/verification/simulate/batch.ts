@@ -72,7 +72,8 @@ type TaskSettings = Pick<Settings, 'ticks' | 'limits'> & Partial<Pick<Settings, 
  */
 async function prepared({ seed, injectedBug }: Task, settings: TaskSettings, trace: TraceSink) {
   const { ticks, limits, tracedGroup = null } = settings;
-  if (limits.hosts === undefined && !limits.deploys && !limits.histories && !limits.slow && !limits.onDisk) {
+  const { hosts, deploys, histories, life, slow, onDisk } = limits;
+  if (hosts === undefined && !deploys && !histories && !life && !slow && !onDisk) {
     const run = await simulatorWith(injectedBug);
     return () => run(drawPlan(seed, ticks, limits), { trace });
   }

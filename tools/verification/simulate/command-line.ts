@@ -44,7 +44,7 @@ export function simulateCommand(): Command {
     .addOption(shardOption('the seeds').conflicts(['trace', 'measureInjectedBugs', 'measurePlants']))
     .option(
       '--ticks <N>',
-      'duration of fault injection, in simulated ms (10000; with --groups, --tables, --histories or --slow 30000)',
+      'duration of fault injection, in simulated ms (10000; with --groups, --tables, --histories, --life or --slow 30000)',
       count,
     );
   return withModes(command)
@@ -86,6 +86,15 @@ function withModes(command: Command): Command {
         'run nodes or hosts that are wiped, restored and revived by mistake',
       ).conflicts([...notWithOwnPlan, 'slow']),
     )
+    .addOption(
+      new Option('--life', 'run nodes or hosts whose operator takes random steps from the manual').conflicts([
+        ...notWithOwnPlan,
+        'histories',
+        'slow',
+        'actors',
+        'onDisk',
+      ]),
+    )
     .addOption(new Option('--slow', 'run nodes or hosts with slow links and disks').conflicts(notWithOwnPlan))
     .addOption(
       new Option('--actors', 'run durable actors with two versions of their charts')
@@ -117,7 +126,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
   const flags = command.parse(given, { from: 'user' }).opts<Flags>();
   const injectedBug = flags.injectBug ?? flags.plant ?? null;
   const limits = limitsOf(flags);
-  const { hosts } = limits;
+  const isLong = limits.hosts !== undefined || limits.histories || limits.life || limits.slow;
   if (injectedBug !== null) checkBug(injectedBug, limits);
   const { runs = flags.trace === undefined ? 100 : 1, shard = ONLY_SHARD } = flags;
   checkShare(runs, shard, '--runs');
@@ -125,7 +134,7 @@ export function readCommandLine(given: readonly string[], command = simulateComm
     seed: flags.seed ?? 1,
     runs,
     shard,
-    ticks: flags.ticks ?? (hosts === undefined && !limits.histories && !limits.slow ? 10_000 : 30_000),
+    ticks: flags.ticks ?? (isLong ? 30_000 : 10_000),
     limits,
     injectedBug,
     json: flags.json ?? false,
@@ -172,6 +181,7 @@ function limitsOf(flags: Flags): PlanLimits {
     deploys,
     restore,
     histories,
+    life: flags.life,
     slow,
     actors,
     onDisk: flags.onDisk,
@@ -191,6 +201,7 @@ export function replayLine(
   if (limits.deploys === true) parts.push(limits.actors === true ? '--actors' : '--deploys');
   if (limits.restore === true) parts.push('--restore');
   if (limits.histories === true) parts.push('--histories');
+  if (limits.life === true) parts.push('--life');
   if (limits.slow === true) parts.push('--slow');
   if (limits.onDisk === true) parts.push('--on-disk');
   if (limits.only !== undefined) parts.push(`--only '${limits.only.join(',')}'`);

@@ -173,6 +173,8 @@ export interface PlanLimits {
   readonly restore?: boolean;
   /** Runs nodes or hosts whose operator slips at founding, restoring and backing up. */
   readonly histories?: boolean;
+  /** Runs nodes or hosts whose operator takes random steps from the manual. */
+  readonly life?: boolean;
   /** Runs nodes or hosts whose links and disks are slow, but work. */
   readonly slow?: boolean;
   /** Runs nodes whose state machines are on disk. */

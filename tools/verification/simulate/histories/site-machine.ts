@@ -59,7 +59,7 @@ export class SiteMachine extends SimulatedMachine {
   /** Moves the data directory away. The next start restores `backup`, if there is one. */
   install(setup: Setup, backup: Buffer | null = null): void {
     this.switchOff();
-    for (const files of [this.drive.names, this.drive.syncedNames, this.drive.unsynced]) files.clear();
+    this.drive.erase();
     if (backup !== null) this.drive.put(BACKUP, backup);
     this.#hasBackup = backup !== null;
     this.slip = null;

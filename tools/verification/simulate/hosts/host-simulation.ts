@@ -18,6 +18,7 @@ import { OnDiskRun } from '../on-disk/on-disk-run.ts';
 import { joinOutcomes, type Outcome } from '../run-outcome.ts';
 import { SlowPrograms } from '../slow/slow-programs.ts';
 import { SlowRun } from '../slow/slow-run.ts';
+import { WholeLifeRun } from '../whole-life/whole-life-run.ts';
 import { type TraceSink, World } from '../world.ts';
 import { ClientProgram } from './client-program.ts';
 import { DesiredState } from './desired-state.ts';
@@ -75,7 +76,8 @@ async function simulateCluster(plan: HostsPlan, options: HostsOptions, backup: H
   world.timeline.settlesAllPromises = true;
   world.note('plan', { ...plan });
   const tracedGroup = options.tracedGroup ?? (plan.table === null ? plan.groups[0]?.name : DIRECTORY);
-  const OwnRun = plan.slips ? HistoriesRun : plan.onDisk && OnDiskRun;
+  const OwnRun =
+    (plan.slips && HistoriesRun) ?? (plan.wholeLife && WholeLifeRun) ?? (plan.onDisk && OnDiskRun);
   const run = OwnRun ? new OwnRun(world) : new HostsRun(world, tracedGroup ?? SHARED_GROUP, backup);
   process.on('unhandledRejection', fail);
   await world.withAssertions(() => run.run()).catch(fail);

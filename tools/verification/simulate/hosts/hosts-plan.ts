@@ -12,6 +12,7 @@ import { drawOnDisk, type OnDiskPlan } from '../on-disk/on-disk-plan.ts';
 import type { Cut } from '../partition.ts';
 import type { BasicPlan, FaultRates, PlanLimits } from '../plan.ts';
 import { drawSlowness, type SlowPlan } from '../slow/slow-plan.ts';
+import { type WholeLifePlan, withWholeLife } from '../whole-life/whole-life-plan.ts';
 import {
   drawLife,
   drawReleases,
@@ -149,6 +150,8 @@ export interface HostsPlan extends BasicPlan {
    * Only with `--histories`, whose operator draws its own steps. `hosts` are then the machines of two sites.
    */
   readonly slips?: { readonly isOnNodes: boolean; readonly usesTable: boolean };
+  /** Only with `--life`, whose operator draws its own steps. `hosts` are then the machines that it can use. */
+  readonly wholeLife?: WholeLifePlan;
   /** Only with `--actors`. */
   readonly hasBank?: true;
   /** Only with `--slow`. `bytesPerTick` is then the rate of each link, and the faults are not used. */
@@ -169,6 +172,7 @@ const faultsAtRest = ['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
   if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
   if (limits.histories === true) return withSlips(seed, ticks);
+  if (limits.life === true) return withWholeLife(drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 3 }));
   if (limits.actors === true) return withBank(seed, ticks, limits);
   if (limits.onDisk === true)
     return {

@@ -41,6 +41,11 @@ export class SimulatedDrive {
   put(path: string, bytes: Buffer): void {
     for (const names of [this.names, this.syncedNames]) names.set(path, { bytes });
   }
+
+  /** Deletes all files. No process may run. */
+  erase(): void {
+    for (const files of [this.names, this.syncedNames, this.unsynced]) files.clear();
+  }
 }
 
 interface FilesDependencies {

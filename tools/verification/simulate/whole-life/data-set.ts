@@ -1,0 +1,53 @@
+/** What the operator knows of a map, a group or a table. Each key is written once, so its data is a set. */
+
+import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import { labelOf } from '../../../../runtime/node/backup/backup-contents.ts';
+
+interface Keys {
+  readonly name: string;
+  /** As in the `items` of a backup. */
+  readonly label: string;
+  /** Those that it must have. It may have others, whose writes were not acknowledged. */
+  keys: string[];
+}
+
+/** A map in the shared group of hosts. */
+interface SharedMap extends Keys {
+  readonly kind: 'map';
+}
+
+/** A group of the application, or a whole cluster of nodes. */
+export interface Group extends Keys {
+  readonly kind: 'group';
+  /** Otherwise its keys are in a map. */
+  readonly hasStateMachine: boolean;
+  voters: string[];
+  learners: string[];
+  /** The hosts that have deleted their replica. They cannot use the group's name again. */
+  formerHosts: string[];
+}
+
+export interface TableData extends Keys {
+  readonly kind: 'table';
+  readonly splitBy: 'range' | 'hash';
+  copies: number;
+  /** Whether each shard is known to have three replicas or more. */
+  isRedundant: boolean;
+  isRestoring: boolean;
+}
+
+export type DataSet = SharedMap | Group | TableData;
+
+export function newSharedMap(): SharedMap {
+  return { kind: 'map', name: SHARED_GROUP, label: labelOf({ group: SHARED_GROUP }), keys: [] };
+}
+
+export function newGroup(name: string, voters: string[], hasStateMachine: boolean): Group {
+  const label = labelOf({ group: name });
+  return { kind: 'group', name, label, keys: [], hasStateMachine, voters, learners: [], formerHosts: [] };
+}
+
+export function newTable(name: string, splitBy: TableData['splitBy'], copies: number): TableData {
+  const label = labelOf({ name });
+  return { kind: 'table', name, label, keys: [], splitBy, copies, isRedundant: false, isRestoring: false };
+}

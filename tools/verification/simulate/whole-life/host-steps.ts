@@ -1,0 +1,134 @@
+/** Adds, retires and removes hosts, as in docs/library/tables.md. */
+
+import * as operations from '../../../../runtime/tables/host-operations.ts';
+import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
+import { type Cluster, idsOf, type Step, without } from './cluster.ts';
+import { stop } from './fault-steps.ts';
+import { canRemove, membersOf, removeMember } from './group-steps.ts';
+import type { MemberMachine } from './member-machine.ts';
+import { textOf } from './operator.ts';
+import { drop, onAnyHost, setCopies } from './table-steps.ts';
+
+const MAX_HOSTS = 6;
+/** The planner moves one shard after the other, and pauses in between. */
+const PLANNER_TICKS = 240_000;
+
+const groupsOf = ({ groups }: Cluster, { id }: MemberMachine) =>
+  groups.filter((group) => membersOf(group).includes(id));
+
+/** Waits for `isSettled`. From then on, the operator relies on the number of replicas. */
+export const settle: Step = (cluster) => {
+  const { operator, members, tables } = cluster;
+  if (!cluster.hasDirectory || cluster.absent.length > 0) return null;
+  return async () => {
+    operator.note('wait until the cluster has settled');
+    for (const table of tables)
+      if (table.copies > members.length) await setCopies(cluster, table, members.length);
+    const expectSettled = onAnyHost(cluster, async (host) => {
+      const { isSettled, problems, hosts } = await tablesStatus(host);
+      const hasJoined = (id: string) => hosts.some(({ name }) => name === id);
+      if (!isSettled || !idsOf(members).every(hasJoined))
+        throw new Error(`Not settled. ${problems.join(' ')}`);
+    });
+    await operator.insist('settle', expectSettled, PLANNER_TICKS);
+    cluster.isRedundant = members.length >= 3;
+    for (const table of tables) table.isRedundant = table.copies >= 3;
+  };
+};
+
+const addHost: Step = (cluster) => {
+  const { operator, running } = cluster;
+  if (!cluster.hasQuorum || cluster.members.length >= MAX_HOSTS) return null;
+  return async () => {
+    const contacts = operator.random.sample(running, operator.random.between(1, running.length));
+    const added = cluster.install([cluster.newId()], contacts);
+    operator.note(`add the host ${idsOf(added)}, which knows ${idsOf(contacts)}`);
+    await cluster.start(added);
+    if (!cluster.hasDirectory) return await updatePeers(cluster);
+    // It has joined once it serves. Until then, it depends on its contacts.
+    for (const machine of added)
+      await operator.insist(`join ${machine.id}`, () =>
+        machine.call(async ({ host }) => {
+          if (!host.isReady()) throw new Error('It is not ready.');
+        }),
+      );
+  };
+};
+
+const retireHost: Step = (cluster) => {
+  const { operator, members } = cluster;
+  const machine = operator.random.pick(members);
+  const groups = groupsOf(cluster, machine);
+  if (cluster.absent.length > 0 || members.length === 1) return null;
+  if (cluster.tables.some(({ copies }) => copies >= members.length)) return null;
+  if (!groups.every((group) => canRemove(cluster, group, machine.id))) return null;
+  return async () => {
+    operator.note(`retire ${machine.id}`);
+    for (const group of groups) await removeMember(cluster, group, machine.id);
+    machine.isRetiring = true;
+    const caller = operator.random.pick(without(members, machine));
+    const retire = () => caller.call(({ host }) => operations.retireHost(host, machine.id));
+    if (cluster.hasDirectory) await operator.insist(`retire ${machine.id}`, retire, PLANNER_TICKS);
+    await discardHost(cluster, machine);
+  };
+};
+
+/** The operator takes a host for dead that is lost, or only down. */
+export const removeHost: Step = (cluster) => {
+  const machine = cluster.operator.random.pick(cluster.absent);
+  if (machine === undefined || cluster.isOfNodes || (cluster.hasDirectory && !cluster.hasQuorum)) return null;
+  if (!cluster.hasDirectory && machine.state !== 'lost') return null;
+  return async () => {
+    cluster.operator.note(`remove ${machine.id}`);
+    if (cluster.hasDirectory && !(await removeFromDirectory(cluster, machine))) return;
+    machine.state = 'lost';
+    for (const group of groupsOf(cluster, machine))
+      if (canRemove(cluster, group, machine.id)) await removeMember(cluster, group, machine.id);
+    await discardHost(cluster, machine);
+  };
+};
+
+/** Resolves with false if the operator accepts a refusal, because the host can be started again. */
+async function removeFromDirectory(cluster: Cluster, { id, state }: MemberMachine): Promise<boolean> {
+  const { operator } = cluster;
+  const remove = (allowDataLoss: boolean) =>
+    onAnyHost(cluster, (host) => operations.removeHost(host, id, { allowDataLoss }));
+  const stalled = cluster.groups.filter((group) => group.voters.includes(id) && !cluster.serves(group));
+  const fragile = cluster.tables.filter((table) => !cluster.serves(table));
+  const programs = cluster.running.map(({ program }) => program);
+
+  const refusal = await operator.attempt(remove(false));
+  if (!(refusal instanceof Error)) {
+    // Only an open replica can object.
+    const wasOpen = ({ program }: MemberMachine) => program !== null && programs.includes(program);
+    const group = stalled.find((each) => cluster.runnersOf(each).some(wasOpen));
+    if (group) operator.fail('removal', `${id} was removed, but ${group.label} has no majority without it.`);
+    return true;
+  }
+  operator.note(`  ${textOf(refusal)}`);
+  if (state !== 'lost') return false;
+  await operator.insist(`remove ${id}`, remove(stalled.length + fragile.length > 0));
+  // The manual: "Their tables can then only be dropped and restored."
+  for (const table of fragile) await drop(cluster, table);
+  return true;
+}
+
+async function discardHost(cluster: Cluster, machine: MemberMachine): Promise<void> {
+  cluster.discard(machine);
+  cluster.isRedundant = false;
+  for (const table of cluster.tables) table.isRedundant = false;
+  if (!cluster.hasDirectory) await updatePeers(cluster);
+}
+
+/** Without a directory, hosts learn of each other only from `peers`. That takes a rolling restart. */
+async function updatePeers(cluster: Cluster): Promise<void> {
+  const peers = Object.fromEntries(cluster.members.map(({ id, peerAddress }) => [id, peerAddress]));
+  for (const machine of cluster.members)
+    if (!machine.isAwaitingRestore) machine.setup = { ...machine.setup, peers };
+  for (const machine of cluster.running) {
+    await stop(cluster, machine);
+    await cluster.start([machine]);
+  }
+}
+
+export const hostSteps = [settle, addHost, retireHost, removeHost];

@@ -1,0 +1,182 @@
+/** Starts a new cluster from a backup or from survivors, as in docs/library/backup.md. */
+
+import { join } from 'node:path';
+import { defined } from '../../../../runtime/base/assert.ts';
+import { type BackupContents, checkBackup } from '../../../../runtime/node/backup/backup-contents.ts';
+import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
+import { saveTablesIn } from '../../../../runtime/node/backup/save-tables.ts';
+import { DATA_DIRECTORY } from '../hosts/simulated-files.ts';
+import { BACKUP_FOLDER } from './backup-folder.ts';
+import { labelsIn } from './backup-steps.ts';
+import { type Cluster, idsOf, type Step, without } from './cluster.ts';
+import { checkData } from './data-check.ts';
+import { type DataSet, type Group, newGroup, newSharedMap } from './data-set.ts';
+import { loseMember, stop } from './fault-steps.ts';
+import type { MemberMachine } from './member-machine.ts';
+
+/** Long enough for each replica that runs to catch up, and longer than the clocks differ. */
+const QUIET_TICKS = 8000;
+
+const dataIn = ({ files }: Cluster, paths: readonly string[]) =>
+  paths.flatMap((path) => defined(files.get(path)).data);
+
+const restoreLastBackup: Step = (cluster) => {
+  const paths = cluster.lastBackup;
+  if (paths.length === 0) return null;
+  return async () => {
+    cluster.operator.note(`restore ${paths}`);
+    await restore(cluster, paths, dataIn(cluster, paths));
+  };
+};
+
+/** "Recover without a majority", for nodes. */
+const forceNewCluster: Step = (cluster) => {
+  const { operator } = cluster;
+  const [group] = cluster.groups;
+  if (!cluster.isOfNodes || group === undefined || !cluster.serves(group)) return null;
+  return async () => {
+    const survivor = defined((await loseAllBut(cluster, 1))[0]);
+    operator.note(`force a new cluster on ${survivor.id}`);
+    const { setup } = survivor;
+    survivor.setup = { ...setup, forceNewCluster: true };
+    await cluster.start([survivor]);
+    survivor.setup = setup;
+    group.voters = [survivor.id];
+    group.learners = [];
+    cluster.generation += 1;
+  };
+};
+
+/** "Recover without a majority", for hosts. */
+const recoverFromSurvivors: Step = (cluster) => {
+  const { operator } = cluster;
+  if (cluster.isOfNodes || !cluster.hasQuorum || cluster.data.length === 0) return null;
+  const candidates = cluster.running.filter(({ groups }) => cluster.hasDirectory || groups.size > 0);
+  if (candidates.length === 0) return null;
+  return async () => {
+    const current = cluster.data.filter((set) => cluster.serves(set));
+    const count = operator.random.between(1, Math.ceil(cluster.members.length / 2));
+    const survivors = await loseAllBut(cluster, count, candidates);
+    const saved = await saveOffline(cluster, survivors);
+    // The files of a restore must be of one history.
+    const isOwn = (path: string) => cluster.files.get(path)?.generation === cluster.generation;
+    const backup = cluster.lastBackup.filter(isOwn);
+    operator.note(`recover from ${idsOf(survivors)} and [${backup}]`);
+    const contents = await operator.insist('read the files', () => checkBackup(operator.environment, saved));
+    const due = cluster.data.flatMap((set) => {
+      const survives = set.kind !== 'group' || survivors.some(({ groups }) => groups.has(set.name));
+      // The manual says that a group which ran only on lost hosts is not among the files.
+      if (!survives && !labelsIn(contents).includes(set.label)) return [];
+      const isComplete = !isReportedMissing(contents, set) && (current.includes(set) || !survives);
+      return [{ ...set, keys: isComplete ? set.keys : [] }];
+    });
+    await restore(cluster, [...saved, ...backup], [...due, ...dataIn(cluster, backup)]);
+  };
+};
+
+/** Survivors may lack the last writes. They get time to catch up, so that the check can demand all. */
+async function loseAllBut(cluster: Cluster, count: number, candidates = cluster.running) {
+  const { operator } = cluster;
+  await operator.sleep(QUIET_TICKS);
+  await checkData(cluster);
+  await operator.sleep(1000);
+  const survivors = operator.random.sample(candidates, count);
+  operator.note(`lose all but ${idsOf(survivors)}`);
+  for (const machine of without(cluster.members, ...survivors)) cluster.discard(machine);
+  for (const machine of survivors) await stop(cluster, machine);
+  return survivors;
+}
+
+/** Runs `raftchart tables save`, and resolves with the paths of its files. */
+async function saveOffline(cluster: Cluster, survivors: readonly MemberMachine[]): Promise<string[]> {
+  const { operator } = cluster;
+  const outputDir = join(BACKUP_FOLDER, cluster.newName('saved-'));
+  const options = { dataDir: DATA_DIRECTORY, outputDir, onProgress: () => undefined };
+  for (const machine of survivors)
+    await operator.insist(`save ${machine.id}`, () =>
+      machine.runOffline((each) => saveTablesIn(each, options)),
+    );
+  return operator.environment.files.list(outputDir).map((name) => join(outputDir, name));
+}
+
+function isReportedMissing({ missing }: BackupContents, { kind, label }: DataSet): boolean {
+  return missing.some((line) => line.endsWith(label) || (kind === 'table' && line === 'the tables'));
+}
+
+/** `due` has what the files must bring back, unless they report it as missing. It may name a set twice. */
+async function restore(cluster: Cluster, paths: readonly string[], due: readonly DataSet[]): Promise<void> {
+  const { operator } = cluster;
+  const ids = drawIds(cluster);
+  for (const machine of cluster.members) cluster.discard(machine);
+  // "The clock must not be behind that of an earlier restore."
+  await operator.sleep(1000);
+  cluster.install(ids);
+  const contents = await stage(cluster, paths);
+  operator.note(`  on ${ids}: ${labelsIn(contents).join(', ')}; missing [${contents.missing}]`);
+  cluster.generation += 1;
+  cluster.restoredFrom = paths;
+  cluster.isRedundant = ids.length >= 3;
+  expectData(cluster, contents, due);
+
+  const late = operator.random.sample(mayStartLate(cluster, due), operator.random.below(2));
+  if (late.length > 0) operator.note(`  ${idsOf(late)} starts late`);
+  await cluster.start(without(cluster.members, ...late));
+  // The first acknowledged write promises that the cluster survives a failure, however soon that comes.
+  await checkData(cluster);
+  if (operator.random.chance(0.3)) await loseMember(cluster)?.();
+}
+
+/** The same ids, some of them, or none. */
+function drawIds(cluster: Cluster): string[] {
+  const { random } = cluster.operator;
+  const old = idsOf(cluster.members);
+  if (random.chance(0.4)) return old;
+  const count = random.pick([1, 3, 3, 3, 4, 5]);
+  const kept = random.sample(old, random.between(0, count));
+  return [...kept, ...Array.from({ length: count - kept.length }, () => cluster.newId())];
+}
+
+async function stage({ operator, members }: Cluster, paths: readonly string[]): Promise<BackupContents> {
+  const stageOn = (machine: MemberMachine) =>
+    operator.insist(`restore on ${machine.id}`, () =>
+      machine.runOffline((each) => restoreBackupIn(each, paths, DATA_DIRECTORY, { allowMissing: true })),
+    );
+  return defined((await Promise.all(members.map(stageOn)))[0]);
+}
+
+/** Replaces the operator's model by what the restore has listed. */
+function expectData(cluster: Cluster, contents: BackupContents, due: readonly DataSet[]): void {
+  const { operator } = cluster;
+  const labels = labelsIn(contents);
+  const omitted = due.find((set) => !labels.includes(set.label) && !isReportedMissing(contents, set));
+  if (omitted) operator.fail('restore', `The restore lacks ${omitted.label}, and does not say so.`);
+  cluster.data = [];
+  const sharedMap = newSharedMap();
+  for (const label of labels) {
+    const first = due.find((set) => set.label === label);
+    if (first === undefined && label === sharedMap.label) continue;
+    if (first === undefined) return operator.fail('restore', `The restore brings back ${label}.`);
+    const copy = due.find((set) => set.label === label && set.keys.length > 0) ?? first;
+    const keys = isReportedMissing(contents, first) ? [] : [...copy.keys];
+    if (first.kind === 'group') cluster.addGroup({ ...restoredGroup(cluster, first), keys });
+    else if (first.kind === 'map') cluster.data.push({ ...first, keys });
+    else cluster.data.push({ ...first, keys, isRedundant: first.copies >= 3 && cluster.isRedundant });
+  }
+  if (cluster.hasDirectory && !labels.includes(sharedMap.label)) cluster.data.push(sharedMap);
+}
+
+/** A group keeps its voters if they all remain. Otherwise the operator opens it on all hosts. */
+function restoredGroup(cluster: Cluster, { name, voters, hasStateMachine }: Group): Group {
+  const ids = idsOf(cluster.members);
+  const keepsVoters = !cluster.isOfNodes && voters.every((id) => ids.includes(id));
+  return newGroup(name, keepsVoters ? [...voters] : ids, hasStateMachine);
+}
+
+/** The first member sends the data to the others, and so does the first former voter of each group. */
+function mayStartLate({ members }: Cluster, due: readonly DataSet[]): MemberMachine[] {
+  const ids = idsOf(members).sort();
+  const senders = due.map((set) => ids.find((id) => set.kind === 'group' && set.voters.includes(id)));
+  return members.length < 3 ? [] : members.filter(({ id }) => id !== ids[0] && !senders.includes(id));
+}
+
+export const restoreSteps = [restoreLastBackup, forceNewCluster, recoverFromSurvivors];

@@ -1,7 +1,7 @@
 /** The operator's model of the cluster: its members, its data and its backups, and what must serve. */
 
 import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
-import { type DataSet, type Group, newGroup, newSharedMap, type TableData } from './data-set.ts';
+import { type DataSet, type Group, membersOf, newGroup, newSharedMap, type TableData } from './data-set.ts';
 import { MemberMachine } from './member-machine.ts';
 import type { Operator } from './operator.ts';
 
@@ -122,10 +122,11 @@ export class Cluster {
     return added;
   }
 
-  /** Makes the programs of its voters open the group. */
+  /** Makes the programs of its members open the group. */
   addGroup(group: Group): void {
     const setup = { members: [...group.voters], hasStateMachine: group.hasStateMachine };
-    for (const { id, groups } of this.members) if (group.voters.includes(id)) groups.set(group.name, setup);
+    for (const { id, groups } of this.members)
+      if (membersOf(group).includes(id)) groups.set(group.name, setup);
     this.data.push(group);
   }
 

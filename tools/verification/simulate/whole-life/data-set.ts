@@ -38,6 +38,8 @@ export interface TableData extends Keys {
 
 export type DataSet = SharedMap | Group | TableData;
 
+export const membersOf = ({ voters, learners }: Group) => [...voters, ...learners];
+
 export function newSharedMap(): SharedMap {
   return { kind: 'map', name: SHARED_GROUP, label: labelOf({ group: SHARED_GROUP }), keys: [] };
 }

@@ -3,13 +3,11 @@
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';
 import { type Cluster, idsOf, type Step, without } from './cluster.ts';
-import { type Group, newGroup } from './data-set.ts';
+import { type Group, membersOf, newGroup } from './data-set.ts';
 import type { MemberMachine } from './member-machine.ts';
 
 const MAX_GROUPS = 3;
 const MAX_NODES = 6;
-
-export const membersOf = ({ voters, learners }: Group) => [...voters, ...learners];
 
 function pickServing(cluster: Cluster): Group | undefined {
   return cluster.operator.random.pick(cluster.groups.filter((group) => cluster.serves(group)));
@@ -124,7 +122,7 @@ async function deleteReplica({ operator }: Cluster, machine: MemberMachine, grou
 }
 
 /** `group` already has the new members. Resolves once the change is complete, including a promotion. */
-async function reconfigure(cluster: Cluster, group: Group, change: RequestedChange): Promise<void> {
+export async function reconfigure(cluster: Cluster, group: Group, change: RequestedChange): Promise<void> {
   const what = `${change.kind} ${change.id} in ${group.label}`;
   cluster.operator.note(what);
   await cluster.operator.insist(what, async () => {

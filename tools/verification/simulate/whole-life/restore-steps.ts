@@ -10,9 +10,10 @@ import { BACKUP_FOLDER } from './backup-folder.ts';
 import { labelsIn } from './backup-steps.ts';
 import { type Cluster, idsOf, type Step, without } from './cluster.ts';
 import { checkData } from './data-check.ts';
-import { type DataSet, type Group, newGroup, newSharedMap } from './data-set.ts';
-import { loseMember, stop } from './fault-steps.ts';
+import { type DataSet, type Group, newSharedMap } from './data-set.ts';
+import { stop } from './fault-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { startRestored } from './restored-start.ts';
 
 /** Long enough for each replica that runs to catch up, and longer than the clocks differ. */
 const QUIET_TICKS = 8000;
@@ -52,7 +53,9 @@ const recoverFromSurvivors: Step = (cluster) => {
   const { operator } = cluster;
   if (cluster.isOfNodes || !cluster.hasQuorum || cluster.data.length === 0) return null;
   const candidates = cluster.running.filter(({ groups }) => cluster.hasDirectory || groups.size > 0);
-  if (candidates.length === 0) return null;
+  // Without a quorum, a replica may lag by any number of changes, and the operator would not know its voters.
+  const mayLag = (group: Group) => !cluster.serves(group) && cluster.runnersOf(group).length > 0;
+  if (candidates.length === 0 || cluster.groups.some(mayLag)) return null;
   return async () => {
     const current = cluster.data.filter((set) => cluster.serves(set));
     const count = operator.random.between(1, Math.ceil(cluster.members.length / 2));
@@ -115,15 +118,7 @@ async function restore(cluster: Cluster, paths: readonly string[], due: readonly
   operator.note(`  on ${ids}: ${labelsIn(contents).join(', ')}; missing [${contents.missing}]`);
   cluster.generation += 1;
   cluster.restoredFrom = paths;
-  cluster.isRedundant = ids.length >= 3;
-  expectData(cluster, contents, due);
-
-  const late = operator.random.sample(mayStartLate(cluster, due), operator.random.below(2));
-  if (late.length > 0) operator.note(`  ${idsOf(late)} starts late`);
-  await cluster.start(without(cluster.members, ...late));
-  // The first acknowledged write promises that the cluster survives a failure, however soon that comes.
-  await checkData(cluster);
-  if (operator.random.chance(0.3)) await loseMember(cluster)?.();
+  await startRestored(cluster, restoredData(cluster, contents, due));
 }
 
 /** The same ids, some of them, or none. */
@@ -144,39 +139,22 @@ async function stage({ operator, members }: Cluster, paths: readonly string[]): 
   return defined((await Promise.all(members.map(stageOn)))[0]);
 }
 
-/** Replaces the operator's model by what the restore has listed. */
-function expectData(cluster: Cluster, contents: BackupContents, due: readonly DataSet[]): void {
+/** The sets that the restore has listed, each with the keys that it must have. */
+function restoredData(cluster: Cluster, contents: BackupContents, due: readonly DataSet[]): DataSet[] {
   const { operator } = cluster;
   const labels = labelsIn(contents);
   const omitted = due.find((set) => !labels.includes(set.label) && !isReportedMissing(contents, set));
   if (omitted) operator.fail('restore', `The restore lacks ${omitted.label}, and does not say so.`);
-  cluster.data = [];
+  // A restore always creates the shared group.
   const sharedMap = newSharedMap();
-  for (const label of labels) {
-    const first = due.find((set) => set.label === label);
-    if (first === undefined && label === sharedMap.label) continue;
-    if (first === undefined) return operator.fail('restore', `The restore brings back ${label}.`);
-    const copy = due.find((set) => set.label === label && set.keys.length > 0) ?? first;
-    const keys = isReportedMissing(contents, first) ? [] : [...copy.keys];
-    if (first.kind === 'group') cluster.addGroup({ ...restoredGroup(cluster, first), keys });
-    else if (first.kind === 'map') cluster.data.push({ ...first, keys });
-    else cluster.data.push({ ...first, keys, isRedundant: first.copies >= 3 && cluster.isRedundant });
-  }
-  if (cluster.hasDirectory && !labels.includes(sharedMap.label)) cluster.data.push(sharedMap);
-}
-
-/** A group keeps its voters if they all remain. Otherwise the operator opens it on all hosts. */
-function restoredGroup(cluster: Cluster, { name, voters, hasStateMachine }: Group): Group {
-  const ids = idsOf(cluster.members);
-  const keepsVoters = !cluster.isOfNodes && voters.every((id) => ids.includes(id));
-  return newGroup(name, keepsVoters ? [...voters] : ids, hasStateMachine);
-}
-
-/** The first member sends the data to the others, and so does the first former voter of each group. */
-function mayStartLate({ members }: Cluster, due: readonly DataSet[]): MemberMachine[] {
-  const ids = idsOf(members).sort();
-  const senders = due.map((set) => ids.find((id) => set.kind === 'group' && set.voters.includes(id)));
-  return members.length < 3 ? [] : members.filter(({ id }) => id !== ids[0] && !senders.includes(id));
+  const expected = cluster.isOfNodes ? labels : without(labels, sharedMap.label);
+  if (cluster.hasDirectory) expected.push(sharedMap.label);
+  return expected.map((label) => {
+    const copies = [...due, sharedMap].filter((set) => set.label === label);
+    const copy = copies.find(({ keys }) => keys.length > 0) ?? copies.at(-1);
+    if (copy === undefined) return operator.fail('restore', `The restore brings back ${label}.`);
+    return structuredClone({ ...copy, keys: isReportedMissing(contents, copy) ? [] : copy.keys });
+  });
 }
 
 export const restoreSteps = [restoreLastBackup, forceNewCluster, recoverFromSurvivors];

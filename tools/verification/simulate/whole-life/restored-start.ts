@@ -1,0 +1,75 @@
+/** The first start of a restored cluster, as in "Your own groups after a restore" in the manual. */
+
+import { type Cluster, idsOf, without } from './cluster.ts';
+import { checkData } from './data-check.ts';
+import { type DataSet, type Group, newGroup } from './data-set.ts';
+import { loseMember } from './fault-steps.ts';
+import { reconfigure } from './group-steps.ts';
+
+interface Placement {
+  readonly group: Group;
+  /** The voters that it starts with. The first one sends the data to the others. */
+  readonly voters: readonly string[];
+  readonly learners?: readonly string[];
+  /** If true, all other hosts are future voters, and the operator chooses among them. */
+  readonly isOpen: boolean;
+}
+
+/** The members have the backup in their data directories. `data` is what they must restore. */
+export async function startRestored(cluster: Cluster, data: readonly DataSet[]): Promise<void> {
+  const { operator, members } = cluster;
+  const { random } = operator;
+  const ids = idsOf(members).sort();
+  const placements = data.flatMap((set) => (set.kind === 'group' ? [placementOf(cluster, set, ids)] : []));
+  const needed = placements.flatMap(({ voters, isOpen }) => (isOpen ? voters : voters.slice(0, 1)));
+  const late =
+    ids.length >= 3 && random.chance(0.5) ? random.sample(without(ids.slice(1), ...needed), 1) : [];
+  if (late.length > 0) operator.note(`  ${late} starts late`);
+
+  cluster.isRedundant = ids.length >= 3;
+  cluster.data = data.filter(({ kind }) => kind !== 'group');
+  for (const table of cluster.tables) {
+    table.isRedundant = cluster.isRedundant && table.copies >= 3;
+    table.isRestoring = false;
+  }
+  for (const placement of placements) addGroup(cluster, placement, without(ids, ...late));
+  await cluster.start(members.filter(({ id }) => !late.includes(id)));
+
+  // The first acknowledged write promises that the cluster survives a failure, however soon that comes.
+  await checkData(cluster);
+  if (random.chance(0.3)) await loseMember(cluster)?.();
+  for (const [at, group] of cluster.groups.entries())
+    if (placements[at]?.isOpen) await removeOthers(cluster, group);
+}
+
+function placementOf(cluster: Cluster, group: Group, ids: readonly string[]): Placement {
+  if (cluster.isOfNodes) return { group, voters: ids, isOpen: false };
+  const remaining = ids.filter((id) => group.voters.includes(id));
+  const learners = ids.filter((id) => group.learners.includes(id));
+  if (remaining.length === group.voters.length) return { group, voters: remaining, learners, isOpen: false };
+  if (ids.length <= group.voters.length)
+    return { group, voters: [...remaining, ...without(ids, ...remaining)], isOpen: false };
+  return { group, voters: remaining.length > 0 ? remaining : ids.slice(0, 1), isOpen: true };
+}
+
+/** The operator gives an open group as many voters as it had. */
+function addGroup(cluster: Cluster, placement: Placement, candidates: readonly string[]): void {
+  const { group: old, voters, learners = [], isOpen } = placement;
+  const addedCount = isOpen ? old.voters.length - voters.length : 0;
+  const added = cluster.operator.random.sample(without(candidates, ...voters), addedCount);
+  const group = newGroup(old.name, [...voters, ...added], old.hasStateMachine);
+  cluster.operator.note(`  ${group.label} has the voters [${group.voters}] and the learners [${learners}]`);
+  cluster.addGroup({ ...group, keys: old.keys, learners: [...learners] });
+}
+
+/** Waits until the chosen hosts vote, and removes the other members that the restore has given the group. */
+async function removeOthers(cluster: Cluster, group: Group): Promise<void> {
+  const others = without(idsOf(cluster.members), ...group.voters);
+  if (!cluster.serves(group)) {
+    group.formerHosts.push(...others);
+    return;
+  }
+  for (const id of idsOf(cluster.runnersOf(group)))
+    await reconfigure(cluster, group, { kind: 'promote', id });
+  for (const id of others) await reconfigure(cluster, group, { kind: 'remove', id });
+}

@@ -1,13 +1,14 @@
 /** The nightly job, and the rules for what a backup may lack and replace. */
 
 import { join } from 'node:path';
+import { defined } from '../../../../runtime/base/assert.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import { type BackupContents, checkBackup } from '../../../../runtime/node/backup/backup-contents.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
 import { type Cluster, type Step, without } from './cluster.ts';
 import type { DataSet } from './data-set.ts';
 import type { MemberMachine } from './member-machine.ts';
-import { textOf } from './operator.ts';
+import { type Operator, textOf } from './operator.ts';
 
 const NIGHTLY = join(BACKUP_FOLDER, 'nightly');
 /** "A host counts as down after 5 s of silence", and it takes some seconds to connect again. */
@@ -50,24 +51,26 @@ async function backUpTo(cluster: Cluster, machine: MemberMachine, path: string):
   const beganTick = operator.tick;
   const data = structuredClone(cluster.data);
   const options = { allowMissing: path !== NIGHTLY };
-  const before = operator.environment.files.exists(path) ? operator.environment.files.readAll(path) : null;
+  const { files: folder } = operator.environment;
+  const readFile = () => (folder.exists(path) ? folder.readAll(path) : null);
+  const before = readFile();
   const outcome = await operator.attempt(() => machine.call(({ member }) => backUp(member, path, options)));
   const result = outcome instanceof Error ? textOf(outcome) : labelsIn(outcome).join(', ');
   operator.note(`  ${machine.id} to ${path}: ${result}`);
 
   // A process that crashes may have replaced the file first.
-  const after = operator.environment.files.exists(path) ? operator.environment.files.readAll(path) : null;
+  const after = readFile();
   if (after !== null && !before?.equals(after)) {
     const contents = await checkBackup(operator.environment, [path]);
     const absent = data.filter(({ label }) => !labelsIn(contents).includes(label));
     for (const set of absent)
       if (!mayLack(cluster, set, contents, { machine, beganTick }))
         operator.fail('backup', `${path} lacks ${set.label}, and does not say so.`);
-    await checkReplacedFile(cluster, path, absent);
+    if (before !== null) checkReplacedFile(cluster, path, before, absent);
     cluster.files.set(path, { data: without(data, ...absent), generation });
   }
   if (!(outcome instanceof Error)) return;
-  if (outcome.name === 'BackupFileError') moveAwayIfForeign(cluster, path);
+  if (outcome.name === 'BackupFileError') moveAwayIfForeign(cluster, machine, path);
   throw outcome;
 }
 
@@ -85,27 +88,31 @@ function mayLack(
   return maySeemDown(machine) || cluster.runnersOf(set).every(maySeemDown);
 }
 
-/** What the new file lacks, and the operator has not deleted, must still be beside the path. */
-async function checkReplacedFile(cluster: Cluster, path: string, absent: readonly DataSet[]): Promise<void> {
-  const { operator, files } = cluster;
-  const { environment } = operator;
-  const old = files.get(path);
-  const present = environment.files.list(BACKUP_FOLDER).map((name) => join(BACKUP_FOLDER, name));
-  for (const known of without([...files.keys()], ...present)) files.delete(known);
-  const due = old?.data.filter((set) => absent.some(({ label }) => label === set.label)) ?? [];
-  if (old === undefined || due.length === 0) return;
-  for (const other of present.filter((each) => each.startsWith(path) && !files.has(each))) {
-    const contents = await operator.attempt(() => checkBackup(environment, [other]));
-    if (contents instanceof Error || !due.every(({ label }) => labelsIn(contents).includes(label))) continue;
-    return;
-  }
-  operator.fail('backup', `The backup has replaced the file that had ${due.map(({ label }) => label)}.`);
+/** If the new file lacks something that the operator has not deleted, the old one must still be there. */
+function checkReplacedFile(cluster: Cluster, path: string, bytes: Buffer, absent: readonly DataSet[]): void {
+  const { files } = cluster;
+  const operator: Operator = cluster.operator;
+  const folder = operator.environment.files;
+  const present = folder.list(BACKUP_FOLDER).map((name) => join(BACKUP_FOLDER, name));
+  // Only the last three old files stay.
+  for (const gone of without([...files.keys()], ...present)) files.delete(gone);
+  const old = defined(files.get(path));
+  const due = old.data.find((set) => absent.some(({ label }) => label === set.label));
+  if (due === undefined) return;
+  const kept = present.find((each) => each.startsWith(path) && folder.readAll(each).equals(bytes));
+  if (kept === undefined) operator.fail('backup', `The backup has replaced the file that had ${due.label}.`);
+  files.set(kept, old);
 }
 
-/** A backup must replace its cluster's own file, and the one that was restored. It may refuse others. */
-function moveAwayIfForeign(cluster: Cluster, path: string): void {
-  if (cluster.files.get(path)?.generation === cluster.generation || cluster.restoredFrom.includes(path))
-    return;
+/**
+ * A backup must replace its cluster's own file, and the one that was restored, if it has a group in common with
+ * it. Of other files it may not know that they are older.
+ */
+function moveAwayIfForeign(cluster: Cluster, machine: MemberMachine, path: string): void {
+  const file = cluster.files.get(path);
+  const isOwn = file?.generation === cluster.generation || cluster.restoredFrom.includes(path);
+  const hasCommonGroup = file?.data.some(({ kind, name }) => kind === 'map' || machine.groups.has(name));
+  if (isOwn && hasCommonGroup) return;
   cluster.operator.note(`  move ${path} away`);
   cluster.operator.environment.files.remove(path);
   cluster.files.delete(path);

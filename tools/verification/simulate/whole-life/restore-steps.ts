@@ -61,9 +61,7 @@ const recoverFromSurvivors: Step = (cluster) => {
     const count = operator.random.between(1, Math.ceil(cluster.members.length / 2));
     const survivors = await loseAllBut(cluster, count, candidates);
     const saved = await saveOffline(cluster, survivors);
-    // The files of a restore must be of one history.
-    const isOwn = (path: string) => cluster.files.get(path)?.generation === cluster.generation;
-    const backup = cluster.lastBackup.filter(isOwn);
+    const backup = cluster.lastBackup;
     operator.note(`recover from ${idsOf(survivors)} and [${backup}]`);
     const contents = await operator.insist('read the files', () => checkBackup(operator.environment, saved));
     const due = cluster.data.flatMap((set) => {
@@ -73,9 +71,16 @@ const recoverFromSurvivors: Step = (cluster) => {
       const isComplete = !isReportedMissing(contents, set) && (current.includes(set) || !survives);
       return [{ ...set, keys: isComplete ? set.keys : [] }];
     });
-    await restore(cluster, [...saved, ...backup], [...due, ...dataIn(cluster, backup)]);
+    const older = dataIn(cluster, backup).map((set) => withoutGivenUpKeys(cluster, set));
+    await restore(cluster, [...saved, ...backup], [...due, ...older]);
   };
 };
+
+/** Survivors win over a backup, even if the operator has since gone back to older data. */
+function withoutGivenUpKeys({ data }: Cluster, old: DataSet): DataSet {
+  const { keys } = data.find(({ label }) => label === old.label) ?? old;
+  return { ...old, keys: old.keys.filter((key) => keys.includes(key)) };
+}
 
 /** Survivors may lack the last writes. They get time to catch up, so that the check can demand all. */
 async function loseAllBut(cluster: Cluster, count: number, candidates = cluster.running) {

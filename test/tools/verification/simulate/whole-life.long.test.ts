@@ -1,0 +1,3 @@
+/** Runs more seeds of `--life`. */
+
+import './whole-life.system.test.ts';

@@ -22,7 +22,9 @@ export const backUpCluster: Step = (cluster) => {
   if (data.length === 0) return null;
   return async () => {
     operator.note('back up');
-    const mustSucceed = data.every((set) => cluster.serves(set));
+    // A restore creates the internal groups even for a program that has no use for them. They need a quorum too.
+    const hasUnusedGroups = operator.plan.program === 'groups' && cluster.generation > 0;
+    const mustSucceed = data.every((set) => cluster.serves(set)) && (!hasUnusedGroups || cluster.hasQuorum);
     if (mustSucceed) await operator.insist('back up', () => runJob(cluster), 120_000);
     else await operator.attempt(() => runJob(cluster), 600_000);
   };

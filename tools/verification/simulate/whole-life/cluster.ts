@@ -136,6 +136,15 @@ export class Cluster {
     for (const machine of machines) await this.operator.insist('start', () => machine.call(async () => {}));
   }
 
+  async awaitReady(hosts: readonly MemberMachine[]): Promise<void> {
+    for (const machine of hosts)
+      await this.operator.insist(`get ${machine.id} ready`, () =>
+        machine.call(async ({ host }) => {
+          if (!host.isReady()) throw new Error('It is not ready.');
+        }),
+      );
+  }
+
   discard(machine: MemberMachine): void {
     machine.wipe();
     this.members = without(this.members, machine);

@@ -46,13 +46,8 @@ const addHost: Step = (cluster) => {
     operator.note(`add the host ${idsOf(added)}, which knows ${idsOf(contacts)}`);
     await cluster.start(added);
     if (!cluster.hasDirectory) return await updatePeers(cluster);
-    // It has joined once it serves. Until then, it depends on its contacts.
-    for (const machine of added)
-      await operator.insist(`join ${machine.id}`, () =>
-        machine.call(async ({ host }) => {
-          if (!host.isReady()) throw new Error('It is not ready.');
-        }),
-      );
+    // Until it has joined, it depends on its contacts.
+    await cluster.awaitReady(added);
   };
 };
 

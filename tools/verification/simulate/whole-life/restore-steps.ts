@@ -38,6 +38,11 @@ const forceNewCluster: Step = (cluster) => {
   return async () => {
     const survivor = defined((await loseAllBut(cluster, 1))[0]);
     operator.note(`force a new cluster on ${survivor.id}`);
+    // "It takes effect once; to use it again, first start the server without it."
+    if (cluster.generation > 0) {
+      await cluster.start([survivor]);
+      await stop(cluster, survivor);
+    }
     const { setup } = survivor;
     survivor.setup = { ...setup, forceNewCluster: true };
     await cluster.start([survivor]);

@@ -35,8 +35,10 @@ export async function startRestored(cluster: Cluster, data: readonly DataSet[]):
   for (const placement of placements) addGroup(cluster, placement, without(ids, ...late));
   await cluster.start(members.filter(({ id }) => !late.includes(id)));
 
-  // The first acknowledged write promises that the cluster survives a failure, however soon that comes.
-  await checkData(cluster);
+  // Readiness and the first acknowledged write each promise that the cluster survives a failure at once.
+  const mustBeReady = !cluster.isOfNodes && cluster.data.every((set) => cluster.serves(set));
+  if (mustBeReady && random.chance(0.3)) await cluster.awaitReady(cluster.running);
+  else await checkData(cluster);
   if (random.chance(0.3)) await loseMember(cluster)?.();
   for (const [at, group] of cluster.groups.entries())
     if (placements[at]?.isOpen) await removeOthers(cluster, group);

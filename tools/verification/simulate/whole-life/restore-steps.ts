@@ -70,11 +70,14 @@ const recoverFromSurvivors: Step = (cluster) => {
     operator.note(`recover from ${idsOf(survivors)} and [${backup}]`);
     const contents = await operator.insist('read the files', () => checkBackup(operator.environment, saved));
     const due = cluster.data.flatMap((set) => {
-      const survives = set.kind !== 'group' || survivors.some(({ groups }) => groups.has(set.name));
-      // The manual says that a group which ran only on lost hosts is not among the files.
-      if (!survives && !labelsIn(contents).includes(set.label)) return [];
-      const isComplete = !isReportedMissing(contents, set) && (current.includes(set) || !survives);
-      return [{ ...set, keys: isComplete ? set.keys : [] }];
+      if (set.kind === 'group' && !survivors.some(({ groups }) => groups.has(set.name)))
+        // No file can know of a group that ran only on lost hosts. If one lists it, it must have the data.
+        return labelsIn(contents).includes(set.label) ? [set] : [];
+      // A table may lack shards, and only the application can read the log of its state machine.
+      const mayBeMissing = set.kind === 'table' || (set.kind === 'group' && set.hasStateMachine);
+      const isMissing = isReportedMissing(contents, set);
+      if (isMissing && !mayBeMissing) operator.fail('restore', `No survivor has saved ${set.label}.`);
+      return [{ ...set, keys: !isMissing && current.includes(set) ? set.keys : [] }];
     });
     const older = dataIn(cluster, backup).map((set) => withoutGivenUpKeys(cluster, set));
     await restore(cluster, [...saved, ...backup], [...due, ...older]);

@@ -6,13 +6,16 @@ import { type DataSet, type Group, newGroup } from './data-set.ts';
 import { loseMember } from './fault-steps.ts';
 import { reconfigure } from './group-steps.ts';
 
+/** Without a write or readiness to go by, the first member gets this long to send the data. */
+const SPREAD_TICKS = 5000;
+
 interface Placement {
   readonly group: Group;
   /** The voters that it starts with. The first one sends the data to the others. */
   readonly voters: readonly string[];
   readonly learners?: readonly string[];
   /** If true, all other hosts are future voters, and the operator chooses among them. */
-  readonly isOpen: boolean;
+  readonly isUndecided: boolean;
 }
 
 /** The members have the backup in their data directories. `data` is what they must restore. */
@@ -21,7 +24,7 @@ export async function startRestored(cluster: Cluster, data: readonly DataSet[]):
   const { random } = operator;
   const ids = idsOf(members).sort();
   const placements = data.flatMap((set) => (set.kind === 'group' ? [placementOf(cluster, set, ids)] : []));
-  const needed = placements.flatMap(({ voters, isOpen }) => (isOpen ? voters : voters.slice(0, 1)));
+  const needed = placements.flatMap(({ voters, isUndecided }) => (isUndecided ? voters : voters.slice(0, 1)));
   const late =
     ids.length >= 3 && random.chance(0.5) ? random.sample(without(ids.slice(1), ...needed), 1) : [];
   if (late.length > 0) operator.note(`  ${late} starts late`);
@@ -37,27 +40,30 @@ export async function startRestored(cluster: Cluster, data: readonly DataSet[]):
 
   // Readiness and the first acknowledged write each promise that the cluster survives a failure at once.
   const mustBeReady = !cluster.isOfNodes && cluster.data.every((set) => cluster.serves(set));
-  if (mustBeReady && random.chance(0.3)) await cluster.awaitReady(cluster.running);
-  else await checkData(cluster);
+  const canWrite = cluster.data.some((set) => cluster.serves(set));
+  if (mustBeReady && (random.chance(0.3) || !canWrite)) await cluster.awaitReady(cluster.running);
+  else if (canWrite) await checkData(cluster);
+  else await operator.sleep(SPREAD_TICKS);
   if (random.chance(0.3)) await loseMember(cluster)?.();
   for (const [at, group] of cluster.groups.entries())
-    if (placements[at]?.isOpen) await removeOthers(cluster, group);
+    if (placements[at]?.isUndecided) await removeOthers(cluster, group);
 }
 
 function placementOf(cluster: Cluster, group: Group, ids: readonly string[]): Placement {
-  if (cluster.isOfNodes) return { group, voters: ids, isOpen: false };
+  if (cluster.isOfNodes) return { group, voters: ids, isUndecided: false };
   const remaining = ids.filter((id) => group.voters.includes(id));
   const learners = ids.filter((id) => group.learners.includes(id));
-  if (remaining.length === group.voters.length) return { group, voters: remaining, learners, isOpen: false };
+  if (remaining.length === group.voters.length)
+    return { group, voters: remaining, learners, isUndecided: false };
   if (ids.length <= group.voters.length)
-    return { group, voters: [...remaining, ...without(ids, ...remaining)], isOpen: false };
-  return { group, voters: remaining.length > 0 ? remaining : ids.slice(0, 1), isOpen: true };
+    return { group, voters: [...remaining, ...without(ids, ...remaining)], isUndecided: false };
+  return { group, voters: remaining.length > 0 ? remaining : ids.slice(0, 1), isUndecided: true };
 }
 
-/** The operator gives an open group as many voters as it had. */
+/** The operator gives an undecided group as many voters as it had. */
 function addGroup(cluster: Cluster, placement: Placement, candidates: readonly string[]): void {
-  const { group: old, voters, learners = [], isOpen } = placement;
-  const addedCount = isOpen ? old.voters.length - voters.length : 0;
+  const { group: old, voters, learners = [], isUndecided } = placement;
+  const addedCount = isUndecided ? old.voters.length - voters.length : 0;
   const added = cluster.operator.random.sample(without(candidates, ...voters), addedCount);
   const group = newGroup(old.name, [...voters, ...added], old.hasStateMachine);
   cluster.operator.note(`  ${group.label} has the voters [${group.voters}] and the learners [${learners}]`);

@@ -15,8 +15,9 @@ import type { History } from '../cluster/history.ts';
 import { kindOfMachine } from '../data-directory/identity/machine-file.ts';
 import { environmentOf } from '../system/system-environment.ts';
 import { copyTable, pause, RETRY_MS } from './back-up-table.ts';
-import { type BackUpResult, labelOf, saveBackup } from './backup-contents.ts';
+import { type BackUpResult, saveBackup } from './backup-contents.ts';
 import { type BackupSink, BackupWriter, headerOf } from './backup-file.ts';
+import { labelOf } from './backup-headers.ts';
 import { historyOfGroup, markOfTables } from './take-mark.ts';
 
 export interface BackUpProgress {

@@ -18,8 +18,6 @@ import type { KeptFile } from './kept-files.ts';
 import { ancestorsAfter, latestHistory, markOf } from './lineage.ts';
 import { checkFiles, type RestoreTableOptions, sourcesOf, type TableSources } from './restore-table.ts';
 
-export { labelOf };
-
 export interface BackupContents {
   /** When the backup began, in Unix milliseconds. Null for the files of single tables. */
   readonly createdMs: number | null;

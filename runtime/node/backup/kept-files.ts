@@ -27,7 +27,7 @@ export async function keepFile(environment: Environment, target: string): Promis
   const digits = randomBytes(3).toString('hex');
   const kept = `${target}.kept-${last + 1}-${digits}`;
   try {
-    await (backupFiles.link ?? files.link.bind(files))(target, kept);
+    await backupFiles.link(target, kept);
   } catch {
     // The file system may have no hard links. A rename would leave nothing at `target` after a crash.
     const temporary = `${target}.${digits}.part`;
@@ -77,9 +77,8 @@ export async function pruneKeptFiles(
 }
 
 /** The oldest first. None if the directory cannot be listed, which need not prevent writing to it. */
-async function keptFilesOf({ files, backupFiles }: Environment, target: string) {
-  const list = backupFiles.readdir ?? (async (directory: string) => files.list(directory));
-  const names = await list(dirname(resolve(target))).catch(() => []);
+async function keptFilesOf({ backupFiles }: Environment, target: string) {
+  const names = await backupFiles.readdir(dirname(resolve(target))).catch(() => []);
   const prefix = basename(target);
   return names
     .toSorted()

@@ -33,9 +33,9 @@ import { SharedLog } from '../storage/shared-log/shared-log.ts';
 import type { Environment } from '../system/environment.ts';
 import { readingFileSystem } from '../system/file-system.ts';
 import { systemEnvironment } from '../system/system-environment.ts';
-import { labelOf } from './backup-contents.ts';
 import { type BackupWriter, headerOf, type Section, writeBackup } from './backup-file.ts';
 import type { Mark } from './backup-headers.ts';
+import { labelOf } from './backup-headers.ts';
 import type { KeptFile } from './kept-files.ts';
 import { isDamage, type Replica, replay, replayIfIntact, type StoppedReplicas } from './replay-replica.ts';
 

@@ -54,9 +54,8 @@ export interface Network {
 /** As in node:fs/promises. Backups are large and may lie on a remote disk, so no call may block. */
 export interface BackupFiles {
   open(path: string, flags: 'r' | 'wx', mode?: number): Promise<BackupFile>;
-  /** Without these two, the blocking `link` and `list` of `files` are used. */
-  readonly link?: (from: string, to: string) => Promise<void>;
-  readonly readdir?: (directory: string) => Promise<string[]>;
+  link(from: string, to: string): Promise<void>;
+  readdir(directory: string): Promise<string[]>;
   readlink(path: string): Promise<string>;
   realpath(path: string): Promise<string>;
   rename(from: string, to: string): Promise<void>;

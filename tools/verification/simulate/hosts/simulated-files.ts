@@ -248,6 +248,8 @@ export function backupFilesOn(files: SimulatedFiles): BackupFiles {
         close: async () => files.close(file),
       };
     },
+    link: async (from, to) => files.link(from, to),
+    readdir: async (directory) => files.list(directory),
     readlink: (path) => Promise.reject(failure('EINVAL', path)),
     realpath: async (path) => path,
     rename: async (from, to) => files.rename(from, to),

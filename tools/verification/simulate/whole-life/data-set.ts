@@ -1,7 +1,7 @@
 /** What the operator knows of a map, a group or a table. Each key is written once, so its data is a set. */
 
 import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
-import { labelOf } from '../../../../runtime/node/backup/backup-contents.ts';
+import { labelOf } from '../../../../runtime/node/backup/backup-headers.ts';
 
 interface Keys {
   readonly name: string;

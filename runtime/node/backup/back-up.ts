@@ -133,9 +133,8 @@ async function copyGroup(
   try {
     const { currentTerm: term, lastApplied: index, configuration } = status;
     const machine = kindOfMachine(stateMachine);
-    const { voters, futureVoters } = configuration;
-    const learners = configuration.learners.filter((id) => !futureVoters.includes(id));
-    await writer.beginItem({ group, term, index, voters, learners, machine, history });
+    const { voters, learners, futureVoters } = configuration;
+    await writer.beginItem({ group, term, index, voters, learners, futureVoters, machine, history });
     await writer.addSnapshot(source);
   } finally {
     source.close();

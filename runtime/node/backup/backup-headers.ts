@@ -54,8 +54,9 @@ export interface GroupHeader {
   readonly term: number;
   readonly index: number;
   readonly voters: readonly string[];
-  /** Without those that wait for a vote. Earlier releases omit it. */
+  /** As in a configuration: the future voters are learners too. Earlier releases omit both. */
   readonly learners?: readonly string[];
+  readonly futureVoters?: readonly string[];
   /** The kind of the byte-level state machine, as in `state-machine.json`. */
   readonly machine: string;
   /** Null if the group had no id yet. Earlier releases omit it. */

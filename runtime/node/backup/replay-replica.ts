@@ -32,7 +32,8 @@ export interface StoppedReplicas {
 }
 
 /** The state of a replica after the last entry of its log. */
-export interface Replica extends Pick<GroupHeader, 'term' | 'index' | 'voters'> {
+export interface Replica extends Pick<GroupHeader, 'term' | 'index'> {
+  readonly members: Pick<GroupHeader, 'voters' | 'learners' | 'futureVoters'>;
   readonly read: (request: RangeRequest) => KvResult | undefined;
   readonly snapshot: () => SnapshotSource;
 }
@@ -62,13 +63,15 @@ export function replay(
       if (entry.kind === 'command') stateMachine.apply(entry.command);
       last = entry;
     }
+    const {
+      voters = log.groups.get(name)?.initialVoters ?? [],
+      learners = [],
+      futureVoters = [],
+    } = savedConfigurations({ id, ...storage.image }).at(-1) ?? {};
     return {
       term: last.term,
       index: last.index,
-      voters:
-        savedConfigurations({ id, ...storage.image }).at(-1)?.voters ??
-        log.groups.get(name)?.initialVoters ??
-        [],
+      members: { voters, learners, futureVoters },
       read: (request) => decodeResult(stateMachine.localStore.query(encodePage(request, DEFAULT_PAGE_BYTES))),
       snapshot: defined(stateMachine.snapshot),
     };

@@ -172,9 +172,16 @@ async function saveGroups(
       isSaved: true,
     },
     async (writer) => {
-      for (const [group, { term, index, voters, read, snapshot }] of replicas) {
+      for (const [group, { term, index, members, read, snapshot }] of replicas) {
         const history = historyIn(read(readHistory));
-        await writer.beginItem({ group, term, index, voters, machine: kindOfMachine(undefined), history });
+        await writer.beginItem({
+          group,
+          term,
+          index,
+          ...members,
+          machine: kindOfMachine(undefined),
+          history,
+        });
         await writer.addSnapshot(snapshot());
       }
     },

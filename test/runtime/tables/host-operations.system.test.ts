@@ -103,6 +103,18 @@ it('refuses to remove a host if a group has lost another replica, or a host does
   await expect.poll(refusal).toContain('h2 is connected, but has not said');
 });
 
+it('removes a host although a former member of a group cannot read that group', async () => {
+  const hosts = await OpenedHosts.open();
+  await hosts.table('orders', options);
+  const members = ['h2', 'h3'] as const;
+  await Promise.all(members.map((name) => hosts.host(name).openGroup('pair', { members })));
+  // As if h2 had missed its removal, and the group had moved on to h1.
+  await hosts.stop('h3');
+  await hosts.host('h1').openGroup('pair', { members: ['h1'] });
+
+  await expect.poll(() => removeHost(hosts.host('h1'), 'h3').catch(String)).toBeUndefined();
+});
+
 it('names joinExisting on a host whose new cluster gets no leader', async () => {
   const host = await (await OpenedHosts.stopped()).start('h1');
   const { directory } = await HostTables.of(host);

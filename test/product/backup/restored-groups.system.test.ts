@@ -85,15 +85,35 @@ it('a group of all hosts survives the loss of the only one that remained, while 
 it('no group takes a write while an open one is only on the first host, also after a restart', async () => {
   const cluster = await LibraryCluster.restored(await backupOf('a', 'b', 'c'), 'a', 'b', 'c');
   await (await cluster.host('a', onlyGroups)).close();
-  const a = await cluster.host('a', onlyGroups);
+  const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  await pay(a);
   await a.openGroup('orders');
-  const b = await cluster.host('b', onlyGroups);
-  await whenPossible(() => openMap(a, 'paid').get('order'));
 
   await expect(openMap(a, 'paid').set('order', 1)).rejects.toMatchObject({ outcome: 'refused' });
   await b.openGroup('orders');
 
   await pay(a);
+});
+
+it('a late host takes writes although it was removed from a group that it opens', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'b', 'c'), 'a', 'b', 'c');
+  const hosts = await Promise.all(['a', 'b'].map((id) => cluster.host(id, onlyGroups)));
+  const groups = await Promise.all(hosts.map((host) => host.openGroup('orders')));
+  const remove = () => Promise.any(groups.map((group) => group.reconfigure([{ kind: 'remove', id: 'c' }])));
+  await expect
+    .poll(() =>
+      remove().then(
+        () => true,
+        () => false,
+      ),
+    )
+    .toBe(true);
+
+  const late = await cluster.host('c', onlyGroups);
+  await late.openGroup('orders');
+
+  await pay(late);
+  expect(late.groupNames).toEqual([]);
 });
 
 it('a host that has never run a restored group does not list it, or miss it once it is deleted', async () => {

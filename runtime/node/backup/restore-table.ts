@@ -171,15 +171,15 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
     ...(original?.sections ?? []).map((section) => ({ ...section, shard: -1, epoch: -1 })),
   ]);
   const missing = ranges.filter(({ source }) => source === undefined).map((range) => describe(header, range));
+  const marks = firstHeaders(items).flatMap((item) =>
+    used.some(({ file }) => file === item.file) ? (markOf(item.header) ?? []) : [],
+  );
   return {
     header,
     ranges,
     missing,
-    ancestors: ancestorsAfter(
-      firstHeaders(items).flatMap((item) =>
-        used.some(({ file }) => file === item.file) ? (markOf(item.header) ?? []) : [],
-      ),
-    ),
+    // A table with gaps does not continue the earlier one, so its backups replace none that may have the rest.
+    ancestors: missing.length > 0 ? [] : ancestorsAfter(marks),
     bytes: ranges.reduce((sum, { source }) => sum + (source?.bytes ?? 0), 0),
   };
 }

@@ -72,6 +72,21 @@ it('a group of a lost host comes from backups of any age, and the restore says s
   expect((await backUp(next.h1, last, { allowMissing: true })).kept).toBeNull();
 });
 
+it('a table that was recovered with gaps does not replace the backup that has them', async () => {
+  const [{ h1, save }, last] = [await start(), newFile()];
+  const table = await whenPossible(() => openTable(h1, 'single', { splitBy: 'range', copies: 1 }));
+  await table.split('m');
+  await table.move('a', ['h1']);
+  await table.move('m', ['h2']);
+  await backUp(h1, last);
+  const cluster = await LibraryCluster.prepare('h1');
+
+  await restoreBackup(await save('h1'), cluster.dataDirOf('h1'), { allowMissing: true });
+  const [host] = await cluster.hosts();
+
+  expect((await whenPossible(() => backUp(host, last))).kept?.only).toEqual(['the table "single"']);
+});
+
 it('the last backup may be the one from which the lost cluster was restored', async () => {
   const [old, file] = [await start(), newFile()];
   await write(old.h1, 'own', 'monday');

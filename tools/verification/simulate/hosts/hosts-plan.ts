@@ -12,7 +12,7 @@ import { drawOnDisk, type OnDiskPlan } from '../on-disk/on-disk-plan.ts';
 import type { Cut } from '../partition.ts';
 import type { BasicPlan, FaultRates, PlanLimits } from '../plan.ts';
 import { drawSlowness, type SlowPlan } from '../slow/slow-plan.ts';
-import { type WholeLifePlan, withWholeLife } from '../whole-life/whole-life-plan.ts';
+import { drawWholeLife, type WholeLifePlan } from '../whole-life/whole-life-plan.ts';
 import {
   drawLife,
   drawReleases,
@@ -172,7 +172,10 @@ const faultsAtRest = ['crash', 'powerLoss', 'pause', 'partition', 'closedGroups'
 export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): HostsPlan {
   if (limits.restore === true) return withRestore(seed, ticks, { ...limits, restore: false });
   if (limits.histories === true) return withSlips(seed, ticks);
-  if (limits.life === true) return withWholeLife(drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 3 }));
+  if (limits.life === true) {
+    const plan = drawHostsPlan(seed, ticks, { hosts: 'groups', servers: 3 });
+    return { ...plan, ...drawWholeLife(plan) };
+  }
   if (limits.actors === true) return withBank(seed, ticks, limits);
   if (limits.onDisk === true)
     return {

@@ -5,9 +5,9 @@ import { defined } from '../../../../runtime/base/assert.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import { type BackupContents, checkBackup } from '../../../../runtime/node/backup/backup-contents.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
-import { type Cluster, type Step, without } from './cluster.ts';
 import type { DataSet } from './data-set.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { type Cluster, type Step, without } from './operated-cluster.ts';
 import { type Operator, textOf } from './operator.ts';
 
 const NIGHTLY = join(BACKUP_FOLDER, 'nightly');
@@ -22,7 +22,7 @@ export const backUpCluster: Step = (cluster) => {
   if (data.length === 0) return null;
   return async () => {
     operator.note('back up');
-    // A restore creates the internal groups even for a program that has no use for them. They need a quorum too.
+    // A restore creates the internal groups even if the program has no use for them. They need a quorum.
     const hasUnusedGroups = operator.plan.program === 'groups' && cluster.generation > 0;
     const mustSucceed = data.every((set) => cluster.serves(set)) && (!hasUnusedGroups || cluster.hasQuorum);
     if (mustSucceed) await operator.insist('back up', () => runJob(cluster), 120_000);
@@ -107,8 +107,8 @@ function checkReplacedFile(cluster: Cluster, path: string, bytes: Buffer, absent
 }
 
 /**
- * A backup must replace its cluster's own file, and the one that was restored, if it has a group in common with
- * it. Of other files it may not know that they are older.
+ * A backup must replace its cluster's own file, and the one that was restored, if they have a group in
+ * common. Of other files it may not know that they are older.
  */
 function moveAwayIfForeign(cluster: Cluster, machine: MemberMachine, path: string): void {
   const file = cluster.files.get(path);

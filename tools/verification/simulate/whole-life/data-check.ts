@@ -2,10 +2,10 @@
 
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
-import { type Cluster, idsOf, without } from './cluster.ts';
 import type { DataSet } from './data-set.ts';
 import type { MemberMachine } from './member-machine.ts';
 import type { MemberProgram } from './member-program.ts';
+import { type Cluster, idsOf, without } from './operated-cluster.ts';
 
 /** Large enough for a table with small shards to split during a run. */
 const VALUE = 'v'.repeat(300);

@@ -1,7 +1,7 @@
 /** Members stop, start, crash, are cut off, and are lost. No step waits for the cluster to recover. */
 
-import { type Cluster, idsOf, type Step } from './cluster.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { type Cluster, idsOf, type Step } from './operated-cluster.ts';
 
 export async function stop({ operator }: Cluster, machine: MemberMachine): Promise<void> {
   const how = operator.random.pick(['close', 'close with handOver', 'kill', 'power off']);

@@ -2,9 +2,9 @@
 
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';
-import { type Cluster, idsOf, type Step, without } from './cluster.ts';
 import { type Group, membersOf, newGroup } from './data-set.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { type Cluster, idsOf, type Step, without } from './operated-cluster.ts';
 
 const MAX_GROUPS = 3;
 const MAX_NODES = 6;

@@ -2,11 +2,11 @@
 
 import * as operations from '../../../../runtime/tables/host-operations.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
-import { type Cluster, idsOf, type Step, without } from './cluster.ts';
 import { membersOf } from './data-set.ts';
 import { stop } from './fault-steps.ts';
 import { canRemove, removeMember } from './group-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { type Cluster, idsOf, type Step, without } from './operated-cluster.ts';
 import { textOf } from './operator.ts';
 import { drop, onAnyHost, setCopies } from './table-steps.ts';
 

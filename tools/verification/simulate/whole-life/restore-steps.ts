@@ -8,11 +8,11 @@ import { saveTablesIn } from '../../../../runtime/node/backup/save-tables.ts';
 import { DATA_DIRECTORY } from '../hosts/simulated-files.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
 import { labelsIn } from './backup-steps.ts';
-import { type Cluster, idsOf, type Step, without } from './cluster.ts';
 import { checkData } from './data-check.ts';
 import { type DataSet, type Group, newSharedMap } from './data-set.ts';
 import { stop } from './fault-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { type Cluster, idsOf, type Step, without } from './operated-cluster.ts';
 import { startRestored } from './restored-start.ts';
 
 /** Long enough for each replica that runs to catch up, and longer than the clocks differ. */

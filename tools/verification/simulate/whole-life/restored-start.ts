@@ -1,10 +1,10 @@
 /** The first start of a restored cluster, as in "Your own groups after a restore" in the manual. */
 
-import { type Cluster, idsOf, without } from './cluster.ts';
 import { checkData } from './data-check.ts';
 import { type DataSet, type Group, newGroup } from './data-set.ts';
 import { loseMember } from './fault-steps.ts';
 import { reconfigure } from './group-steps.ts';
+import { type Cluster, idsOf, without } from './operated-cluster.ts';
 
 /** Without a write or readiness to go by, the first member gets this long to send the data. */
 const SPREAD_TICKS = 5000;

@@ -8,8 +8,8 @@ import { dropTable } from '../../../../runtime/tables/drop-table.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
 import { backUpCluster } from './backup-steps.ts';
-import { type Cluster, idsOf, type Step, without } from './cluster.ts';
 import { newTable, type TableData } from './data-set.ts';
+import { type Cluster, idsOf, type Step, without } from './operated-cluster.ts';
 import { textOf } from './operator.ts';
 
 const MAX_TABLES = 2;

@@ -1,7 +1,7 @@
 /** What a seed of `--life` decides before the run. The operator draws its steps as it goes. */
 
 import { SeededRandom } from '../../../lib/seeded-random.ts';
-import type { HostsPlan } from '../hosts/hosts-plan.ts';
+import type { BasicPlan } from '../plan.ts';
 
 export interface WholeLifePlan {
   /**
@@ -21,21 +21,21 @@ export interface WholeLifePlan {
 const MACHINE_COUNT = 32;
 const TICKS_PER_STEP = 1000;
 
-export function withWholeLife(plan: HostsPlan): HostsPlan {
+/** The fields that replace those of a usual plan. */
+export function drawWholeLife(plan: BasicPlan & { readonly ticks: number }) {
   const random = new SeededRandom(plan.seed, 'whole life');
   return {
-    ...plan,
     hosts: Array.from({ length: MACHINE_COUNT }, (_, number) => `machine ${number}`),
     schedule: [],
     // Other modes have slow disks and lossy links. With them, no time limit would tell a stall from bad luck.
     faultRates: { ...plan.faultRates, drop: 0, mostWriteTicks: 3, mostDelayTicks: random.pick([1, 5, 9]) },
     bytesPerTick: 125_000,
     wholeLife: {
-      program: random.pick(['nodes', 'groups', 'maps', 'maps', 'tables', 'tables']),
+      program: random.pick(['nodes', 'groups', 'maps', 'maps', 'tables', 'tables'] as const),
       founderCount: random.pick([1, 2, 3, 3, 3, 3, 4, 5]),
       stepCount: Math.ceil(plan.ticks / TICKS_PER_STEP),
       lostAfterMs: random.pick([8000, 300_000, 300_000]),
       crashChance: random.pick([0, 0.1, 0.3]),
-    },
+    } satisfies WholeLifePlan,
   };
 }

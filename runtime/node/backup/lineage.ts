@@ -43,7 +43,10 @@ export function marksOf([first, ...rest]: readonly Header[]): ReadonlyMap<string
 /** The history that no other one continues. If a group was created again, that is the youngest. */
 export function latestHistory(marks: readonly (Mark | null)[]): History | null {
   const histories = marks.flatMap((mark) => mark?.history ?? []);
-  const ends = histories.filter(({ id }) => !histories.some((other) => descendsFrom(other, id)));
+  // A table that was restored within its own cluster has that history among its ancestors.
+  const ends = histories.filter(
+    ({ id }) => !histories.some((other) => other.id !== id && descendsFrom(other, id)),
+  );
   return ends.sort((one, other) => other.beganMs - one.beganMs)[0] ?? null;
 }
 

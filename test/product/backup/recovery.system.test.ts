@@ -6,7 +6,9 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
+import { backUpTable } from '../../../runtime/node/backup/back-up-table.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
+import { restoreTable } from '../../../runtime/node/backup/restore-table.ts';
 import { saveTables } from '../../../runtime/node/backup/save-tables.ts';
 import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
@@ -85,6 +87,19 @@ it('a table that was recovered with gaps does not replace the backup that has th
   const [host] = await cluster.hosts();
 
   expect((await whenPossible(() => backUp(host, last))).kept?.only).toEqual(['the table "single"']);
+});
+
+it('the backup of a table that was restored in its own cluster can be restored in turn', async () => {
+  const [{ h1 }, file] = [await start(), newFile()];
+  await (await ordersOf(h1)).set('day', 'monday');
+
+  for (const _ of ['first', 'second']) {
+    await backUpTable(await ordersOf(h1), file);
+    await dropTable(h1, 'orders');
+    await restoreTable(h1, 'orders', file);
+  }
+
+  expect(await (await ordersOf(h1)).get('day')).toBe('monday');
 });
 
 it('the last backup may be the one from which the lost cluster was restored', async () => {

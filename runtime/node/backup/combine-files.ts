@@ -45,7 +45,7 @@ function checkPair(one: Witness, other: Witness): void {
   const sideOf = ({ marks, mayLag }: Witness, group: string) => ({ ...defined(marks.get(group)), mayLag });
   const fits = (group: string) => {
     const [mine, theirs] = [sideOf(one, group), sideOf(other, group)];
-    return areOneHistory(mine, theirs) || isSavedAfter(mine, theirs) || isSavedAfter(theirs, mine);
+    return areOneHistory(mine, theirs) || follows(mine, theirs) || follows(theirs, mine);
   };
   // Once one group shows that the files are of one cluster, another may have been deleted and created again.
   const isOneCluster = common.some((group) => sideOf(one, group).history !== null && fits(group));
@@ -60,9 +60,8 @@ function checkPair(one: Witness, other: Witness): void {
 
 type Side = Mark & Pick<Witness, 'mayLag'>;
 
-/** The last backup of a cluster that is lost soon after a restore is that from which it was restored. */
-const isSavedAfter = (saved: Side, earlier: Side) =>
-  saved.mayLag && earlier.history !== null && continues(earlier, saved);
+/** A kept file may precede a restore. So may the last backup, if the cluster is lost soon after that. */
+const follows = (later: Side, earlier: Side) => earlier.history !== null && continues(earlier, later);
 
 /** A cluster that has been upgraded has the same history as before, although that had no id. */
 function areOneHistory(one: Side, other: Side): boolean {

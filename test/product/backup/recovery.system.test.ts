@@ -3,6 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { defined } from '../../../runtime/base/assert.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
@@ -100,6 +101,23 @@ it('the backup of a table that was restored in its own cluster can be restored i
   }
 
   expect(await (await ordersOf(h1)).get('day')).toBe('monday');
+});
+
+it('a group comes back from a file that was kept before a recovery', async () => {
+  const [{ h1, h2, save }, file] = [await start(), newFile()];
+  await write(h2, 'audit', 'monday');
+  await backUp(h2, file);
+  await write(h1, 'own', 'monday');
+  const recovered = await start(...(await save('h1')));
+  await write(recovered.h1, 'own', 'tuesday');
+  const { kept } = await backUp(recovered.h1, file);
+  const next = await LibraryCluster.prepare('h1', 'h2');
+
+  for (const id of next.founders)
+    await restoreBackup([file, defined(kept).file], next.dataDirOf(id), { allowMissing: true });
+
+  const [, host] = await next.hosts();
+  expect(await read(defined(host), 'audit')).toEqual(['tuesday', 'tuesday', 'monday']);
 });
 
 it('the last backup may be the one from which the lost cluster was restored', async () => {

@@ -195,6 +195,7 @@ async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<r
 function missingGroups(host: string, names: readonly string[]) {
   return invalidArgument(
     `Cannot back up everything on ${host}: these groups are not open there: ${names.map(formatValue).join(', ')}. ` +
-      'Use a host that has them all. Or set allowMissing (--allow-missing), and back up their hosts too.',
+      'Use a host that has them all. Or set allowMissing (--allow-missing), and back up their hosts too. ' +
+      'If you no longer use a group, call removeGroup on each host that lists it.',
   );
 }

@@ -93,7 +93,8 @@ async function keptFilesOf({ backupFiles }: Environment, target: string) {
 export function keptLines(kept: KeptFile | null): readonly string[] {
   if (kept === null) return [];
   return [
-    `KEPT: the previous file is now ${kept.file}. The new one lacks its data of ${kept.only.join(', ')}.`,
+    `KEPT: the previous file is now ${kept.file}. The new one lacks its data of ${kept.only.join(', ')}. ` +
+      `Only ${MAX_KEPT} such files stay, so rename it if you need it.`,
     ...kept.deleted.map(({ file, only }) => {
       const loss =
         only.length > 0 ? `It had the last copy of ${only.join(', ')}` : 'Later files have its data';

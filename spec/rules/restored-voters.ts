@@ -1,6 +1,6 @@
 /**
- * A restore gives the data of a group to its first voter only, and may leave open which other members will run
- * it. Commands wait until the loss of one member can neither lose them nor stop the group.
+ * A restore gives the data of a group to its first voter only, and may leave open which other members will
+ * run it. Commands wait until the loss of one member can neither lose them nor stop the group.
  */
 
 import type { ServerState } from '../state.ts';

@@ -178,7 +178,7 @@ export function sourcesOf(items: readonly StoredItem[], name: string | undefined
     header,
     ranges,
     missing,
-    // A table with gaps does not continue the earlier one, so its backups replace none that may have the rest.
+    // A table with gaps does not continue the earlier one, whose backups may have the rest.
     ancestors: missing.length > 0 ? [] : ancestorsAfter(marks),
     bytes: ranges.reduce((sum, { source }) => sum + (source?.bytes ?? 0), 0),
   };

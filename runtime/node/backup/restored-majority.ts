@@ -1,6 +1,6 @@
 /**
- * A restored group begins on one host. If another group acknowledged a write before that, and the host failed,
- * the cluster could neither go on nor be restored again without losing the write. So all commands wait.
+ * A restored group begins on one host. If that failed after another group had acknowledged a write, the
+ * cluster could neither go on nor be restored again without losing the write. So all commands wait.
  */
 
 import { join } from 'node:path';

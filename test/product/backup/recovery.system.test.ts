@@ -97,7 +97,7 @@ it('the backup of a table that was restored in its own cluster can be restored i
   for (const _ of ['first', 'second']) {
     await backUpTable(await ordersOf(h1), file);
     await dropTable(h1, 'orders');
-    await restoreTable(h1, 'orders', file);
+    await restoreTable(h1, 'orders', [file]);
   }
 
   expect(await (await ordersOf(h1)).get('day')).toBe('monday');

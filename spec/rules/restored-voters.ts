@@ -26,7 +26,7 @@ export function awaitsVoters({ configuration, snapshot }: ServerState, plannedVo
   return awaited.some((id) => snapshot.configuration.futureVoters.includes(id));
 }
 
-/** True once an entry after the restored snapshot is committed, which shows that a majority has it. @paper §5.3 */
+/** True once an entry after the restored snapshot is committed, so that a majority has it. @paper §5.3 */
 export function majorityHasRestoredData({ snapshot, commitIndex }: ServerState): boolean {
   if (snapshot === null) return false;
   return snapshot.lastIncludedTerm > RESTORED_TERM || commitIndex > snapshot.lastIncludedIndex;

@@ -15,7 +15,7 @@ import { replaceFileSync } from '../system/replace-file.ts';
 const FILE_NAME = 'restoring.json';
 const CHECK_MS = 50;
 const ASK_MS = 1000;
-/** For so long after its last wait, the application may still open a group. Later, that would stall the rest. */
+/** For so long after the last wait, a group that is opened still counts. Later, it stalls no other. */
 const OPENING_MS = 60_000;
 
 /** Call this before the backup is deleted. */

@@ -82,38 +82,27 @@ it('a group of all hosts survives the loss of the only one that remained, while 
   expect(await whenPossible(() => openMap(a.group, 'paid').get('order'))).toBe(2);
 });
 
-it('no group takes a write while an open one is only on the first host, also after a restart', async () => {
-  const cluster = await LibraryCluster.restored(await backupOf('a', 'b', 'c'), 'a', 'b', 'c');
+it('no group takes a write while the directory may be on the first host only, also after a restart', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a'), 'a', 'b');
   await (await cluster.host('a', onlyGroups)).close();
-  const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
-  await pay(a);
-  await a.openGroup('orders');
+  const host = await cluster.host('a', onlyGroups);
+  const group = await host.openGroup('orders', impatient);
+  expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBe(1);
 
-  await expect(openMap(a, 'paid').set('order', 1)).rejects.toMatchObject({ outcome: 'refused' });
-  await b.openGroup('orders');
+  await expect(openMap(group, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
+  await cluster.host('b', onlyGroups);
 
-  await pay(a);
+  await pay(group);
 });
 
-it('a late host takes writes although it was removed from a group that it opens', async () => {
+it('a group that only one host has opened holds up no other write, but that host is not ready', async () => {
   const cluster = await LibraryCluster.restored(await backupOf('a', 'b', 'c'), 'a', 'b', 'c');
-  const hosts = await Promise.all(['a', 'b'].map((id) => cluster.host(id, onlyGroups)));
-  const groups = await Promise.all(hosts.map((host) => host.openGroup('orders')));
-  const remove = () => Promise.any(groups.map((group) => group.reconfigure([{ kind: 'remove', id: 'c' }])));
-  await expect
-    .poll(() =>
-      remove().then(
-        () => true,
-        () => false,
-      ),
-    )
-    .toBe(true);
+  const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  await a.openGroup('orders');
 
-  const late = await cluster.host('c', onlyGroups);
-  await late.openGroup('orders');
+  await Promise.all([pay(a), pay(b)]);
 
-  await pay(late);
-  expect(late.groupNames).toEqual([]);
+  expect(a.isReady()).toBe(false);
 });
 
 it('a host that has never run a restored group does not list it, or miss it once it is deleted', async () => {

@@ -15,15 +15,17 @@ const TOLERANT_VOTERS = 3;
 /**
  * True until a restored group has `plannedVoters`, or enough to lose one, or until the members that could
  * become voters are removed. In a joint configuration, the old voters still need their own majority. The
- * restored snapshot must not be replaced meanwhile. @thesis §4.4
+ * restored snapshot must not be replaced meanwhile. A group that has taken a command never waits again.
+ * @thesis §4.4
  */
-export function awaitsVoters({ configuration, snapshot }: ServerState, plannedVoters: number): boolean {
+export function awaitsVoters({ configuration, snapshot, log }: ServerState, plannedVoters: number): boolean {
   if (snapshot?.lastIncludedTerm !== RESTORED_TERM) return false;
   const { voters, oldVoters, futureVoters } = configuration;
   const present = isJoint(configuration) ? oldVoters : voters;
   if (present.length >= Math.min(plannedVoters, TOLERANT_VOTERS)) return false;
   const awaited = [...futureVoters, ...voters].filter((id) => !present.includes(id));
-  return awaited.some((id) => snapshot.configuration.futureVoters.includes(id));
+  if (!awaited.some((id) => snapshot.configuration.futureVoters.includes(id))) return false;
+  return !log.some(({ kind }) => kind === 'command');
 }
 
 /** True once an entry after the restored snapshot is committed, so that a majority has it. @paper §5.3 */

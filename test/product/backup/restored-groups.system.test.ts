@@ -65,6 +65,9 @@ it('a restored group is not ready, and takes no write, until it can lose a voter
   await pay(group);
 
   expect(group.status().committedConfiguration).toMatchObject({ voters: ['a', 'b', 'c'], oldVoters: [] });
+  // The wait does not return, although d is still a future voter.
+  await whenPossible(() => group.reconfigure([{ kind: 'remove', id: 'c' }]));
+  await pay(group);
 });
 
 it('a group of all hosts survives the loss of the only one that remained, while the third is late', async () => {

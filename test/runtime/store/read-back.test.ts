@@ -35,14 +35,15 @@ it.each<[string, KvRequest[], KvRequest[]]>([
 
   const source = machine.snapshot();
 
-  for (const _call of [1, 2]) expect(() => source.next()).toThrow(/read back: .* the changes of revision 3/);
+  for (const _call of [1, 2])
+    expect(() => source.next()).toThrow(/verification: .* the changes of revision 3/);
 });
 
 it('a snapshot fails if it lacks the lease of a key', () => {
   const { machine, store } = machineAfter(grant(7n), put('a', '', { lease: 7n }));
   vi.spyOn(store.leases, 'namesFrom').mockReturnValue([]);
 
-  expect(() => machine.snapshot().next()).toThrow(/read back: .* a lease that exists/);
+  expect(() => machine.snapshot().next()).toThrow(/verification: .* a lease that exists/);
 });
 
 it('a server keeps its log and reports it, restarts with all keys, and compacts later', async () => {

@@ -19,7 +19,7 @@ import { omitKeysFromSnapshots } from '../../store/damaged-snapshots.ts';
 import { put } from '../../store/kv-driver.ts';
 import { base64, post, serve } from '../api/served.ts';
 
-const REASON = /wrong when it was read back: it has 0 keys.* may succeed\.$/;
+const REASON = /failed verification: it has 0 keys.* may succeed\.$/;
 
 async function prepare() {
   const work = newDirectory();
@@ -68,6 +68,6 @@ it('gRPC and the gateway tell the client why its snapshot has failed', async () 
   await expect(blobs[Symbol.asyncIterator]().next()).rejects.toThrow(REASON);
   expect(await post(`${url}/v3/maintenance/snapshot`, {})).toEqual([
     400,
-    expect.stringContaining('read back'),
+    expect.stringContaining('failed verification'),
   ]);
 });

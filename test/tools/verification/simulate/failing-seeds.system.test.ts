@@ -47,6 +47,18 @@ it.each([
     'problem',
     /are not of one cluster/,
   ],
+  [
+    '--life --seed 6132',
+    'the operator expects a new group to take writes before a majority has the restored directory',
+    'service',
+    /Cannot write to the group/,
+  ],
+  [
+    '--deploys --restore --seed 6006',
+    'the status of a restored cluster reports problems of actors, for an unknown reason',
+    'status',
+    /Durable actors have/,
+  ],
 ])('npm run simulate -- --runs 1 %s still fails: %s', async (flags, _cause, id, seen) => {
   const { failure } = await runFlags(flags);
 

@@ -31,6 +31,7 @@ export function awaitRestoredMajority({ files }: Environment, dataDir: string, h
     // Before any write, because a later start might wait for groups that have lost their hosts since.
     try {
       files.remove(path);
+      files.flushDirectorySync(dataDir);
     } catch {
       // The next start waits again, until these groups have their leaders.
     }

@@ -47,18 +47,6 @@ it.each([
     'problem',
     /are not of one cluster/,
   ],
-  [
-    '--life --seed 6132',
-    'the operator expects a new group to take writes before a majority has the restored directory',
-    'service',
-    /Cannot write to the group/,
-  ],
-  [
-    '--deploys --restore --seed 6006',
-    'the status of a restored cluster reports problems of actors, for an unknown reason',
-    'status',
-    /Durable actors have/,
-  ],
 ])('npm run simulate -- --runs 1 %s still fails: %s', async (flags, _cause, id, seen) => {
   const { failure } = await runFlags(flags);
 
@@ -82,4 +70,12 @@ it('the order of events is that of the calls, also if a pause has swapped two of
 
 it('a start that restores tables waits until a lack of file descriptors has ended', async () => {
   expect((await runFlags('--tables --restore --seed 12051')).failure).toBeNull();
+});
+
+it('the wait of a restored host does not return after a power failure', async () => {
+  expect((await runFlags('--life --seed 6132')).failure).toBeNull();
+});
+
+it('restored actors finish, also those whose step an overloaded leader has refused', async () => {
+  expect((await runFlags('--deploys --restore --seed 6006')).failure).toBeNull();
 });

@@ -37,7 +37,12 @@ export class ActorClients {
       if (isAcknowledged || (await actors.getSnapshot(id)))
         await actors.waitFor(id, ({ status }) => status === 'done');
     };
-    return program.call('wait for the actors', () => Promise.all([...this.#started].map(finish)));
+    return program.call('wait for the actors', async () => {
+      // Those of the old cluster go on too. Until then, they may have problems that it has stored.
+      if (program.world.plan.isRestored)
+        for await (const { id } of this.#actorsOn(program).list()) this.#started.set(id, true);
+      await Promise.all([...this.#started].map(finish));
+    });
   }
 
   #actorsOn(program: HostProgram): Actors<typeof errand> {

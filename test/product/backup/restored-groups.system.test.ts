@@ -70,6 +70,20 @@ it('a restored group is not ready, and takes no write, until it can lose a voter
   await pay(group);
 });
 
+it('a group that has taken a write does not wait again if it restarts with more planned voters', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'x'), 'a', 'b', 'c');
+  const before = await start(cluster, ['a', 'b']);
+  await pay(before.group);
+  await Promise.all(before.hosts.map((host) => host.close()));
+
+  const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  const [group] = await Promise.all([a.openGroup('orders'), b.openGroup('orders')]);
+
+  await pay(group);
+  expect(group.status().configuration).toMatchObject({ voters: ['a', 'b'], futureVoters: ['c'] });
+  await expect.poll(() => a.isReady()).toBe(true);
+});
+
 it('a group of all hosts survives the loss of the only one that remained, while the third is late', async () => {
   const cluster = await LibraryCluster.restored(await backupOf('b', 'x', 'y'), 'a', 'b', 'c');
   const open = async (id: string) => {
@@ -96,6 +110,33 @@ it('no group takes a write while the directory may be on the first host only, al
   await cluster.host('b', onlyGroups);
 
   await pay(group);
+});
+
+it('a new group takes no write either while the directory may be on the first host only', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a'), 'a', 'b');
+  const host = await cluster.host('a', onlyGroups);
+  const group = await host.openGroup('stock', { ...impatient, members: ['a'] });
+  expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBeUndefined();
+
+  await expect(openMap(group, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
+  expect(group.isReady()).toBe(false);
+  await cluster.host('b', onlyGroups);
+
+  await pay(group);
+});
+
+it('the first host of a group is not ready on its election, but once a majority has the data', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'b'), 'a', 'b');
+  const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  await pay(a);
+  await expect.poll(() => a.isReady()).toBe(true);
+  const readyAsLeader: boolean[] = [];
+  await a.openGroup('orders', { onLeader: (id) => id === 'a' && readyAsLeader.push(a.isReady()) });
+
+  await b.openGroup('orders');
+
+  await expect.poll(() => a.isReady()).toBe(true);
+  expect(readyAsLeader[0]).toBe(false);
 });
 
 it('a group that only one host has opened holds up no other write, but that host is not ready', async () => {

@@ -84,6 +84,30 @@ it('a group that has taken a write does not wait again if it restarts with more 
   await expect.poll(() => a.isReady()).toBe(true);
 });
 
+it('a leader that was once added to the group waits for three voters too', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a', 'x', 'y'), 'a', 'b', 'c', 'd');
+  const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  await cluster.host('c', onlyGroups);
+  const first = await a.openGroup('orders');
+  const added = await b.openGroup('orders', { ...impatient, joinExisting: true });
+  await expect.poll(() => first.status().committedConfiguration.voters).toEqual(['a', 'b']);
+  await whenPossible(() => first.transferLeadership('b'));
+  await expect.poll(() => added.status().leaderId).toBe('b');
+
+  await expect(openMap(added, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
+});
+
+it('a restored host is not ready alone, although its program has used no group yet', async () => {
+  const cluster = await LibraryCluster.restored(await backupOf('a'), 'a', 'b');
+
+  const host = await cluster.host('b', onlyGroups);
+  await expect.poll(() => [...host.openNodes.values()].filter((node) => node.isRunning)).toHaveLength(2);
+
+  expect(host.isReady()).toBe(false);
+  await cluster.host('a', onlyGroups);
+  await expect.poll(() => host.isReady()).toBe(true);
+});
+
 it('a group of all hosts survives the loss of the only one that remained, while the third is late', async () => {
   const cluster = await LibraryCluster.restored(await backupOf('b', 'x', 'y'), 'a', 'b', 'c');
   const open = async (id: string) => {

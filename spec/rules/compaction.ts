@@ -5,7 +5,7 @@ import type { SnapshotFailed, SnapshotSaved } from '../events.ts';
 import type { ServerState } from '../state.ts';
 import type { LogIndex, SnapshotMetadata } from '../vocabulary.ts';
 import { configurationAt, forgetConfigurationsBefore } from './configurations.ts';
-import { lastUnkeptIndex } from './kept-bytes.ts';
+import { lastUnawaitedIndex, lastUnkeptIndex } from './kept-bytes.ts';
 import { dropThrough, termAt } from './log.ts';
 
 /** The last index that a durable snapshot covers. @paper §7 */
@@ -64,10 +64,11 @@ export function ownSnapshotIsNew(state: ServerState, { snapshot }: SnapshotSaved
 }
 
 /**
- * Drops the entries that the snapshot covers, except the last few, for followers that lag a little, and those
- * that are still being applied. @paper §7
+ * Drops the entries that the snapshot covers, except those for followers that lag, and those that are still
+ * being applied. @paper §7
  */
 export function recordSnapshot(state: ServerState, { snapshot }: SnapshotSaved, effects: Effects): void {
+  const unawaitedIndex = lastUnawaitedIndex(state, snapshot);
   state.snapshot = snapshot;
   if (state.takingSnapshot === snapshot.lastIncludedIndex) state.takingSnapshot = null;
   if (state.incomingSnapshot?.mark.lastIncludedIndex === snapshot.lastIncludedIndex)
@@ -76,6 +77,7 @@ export function recordSnapshot(state: ServerState, { snapshot }: SnapshotSaved, 
     snapshot.lastIncludedIndex - state.compactionLimits.keptEntries,
     state.lastApplied,
     lastUnkeptIndex(state, snapshot),
+    unawaitedIndex,
   );
   if (through <= state.logStart.index) return;
   const index = through as LogIndex;

@@ -1,6 +1,6 @@
 /**
- * With `keptBytes`, the log keeps entries by their size, also over a restart. That is for a server whose
- * snapshots are frequent and cheap to take, but expensive to send. @thesis §5.2
+ * The log keeps entries by their size if a snapshot is expensive to send: for a follower that catches up, and
+ * with `keptBytes` for any, also over a restart. @thesis §5.2
  */
 
 import { commandBytesOf } from '../log-record.ts';
@@ -25,6 +25,26 @@ export function lastUnkeptIndex(state: ServerState, { lastIncludedIndex }: Snaps
   for (let bytes = 0; index > state.logStart.index; index -= 1) {
     bytes += weightOf(entryAt(state, index) as LogEntry);
     if (bytes > (index > matchedByAll ? LAGGING_FACTOR * keptBytes : keptBytes)) break;
+  }
+  return index;
+}
+
+/**
+ * The last entry that no follower needs to catch up. Without this, a follower whose transfer outlasts the
+ * interval of snapshots would need the next snapshot as soon as it has one, and so for ever. The entries stay
+ * only while it advances, and while they are smaller than the snapshot. Call it before that is recorded.
+ * @thesis §5.1
+ */
+export function lastUnawaitedIndex(state: ServerState, snapshot: SnapshotMetadata): number {
+  // One that the last snapshot has left at the start of the log, and that is still there, has stalled.
+  const leastIndex = Math.min(state.logStart.index + 1, state.snapshot?.lastIncludedIndex ?? 0);
+  let index: number = snapshot.lastIncludedIndex;
+  for (const { role, matchIndex } of state.followers.values()) {
+    if (!role.startsWith('replicate') || matchIndex < leastIndex || matchIndex >= index) continue;
+    let bytes = 0;
+    for (let at: number = snapshot.lastIncludedIndex; at > matchIndex && bytes < snapshot.bytes; at -= 1)
+      bytes += weightOf(entryAt(state, at) as LogEntry);
+    if (bytes < snapshot.bytes) index = matchIndex;
   }
   return index;
 }

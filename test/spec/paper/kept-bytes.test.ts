@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { weightOf } from '../../../spec/rules/kept-bytes.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
-import { accepted, snapshotMark, snapshotSaved } from './events.ts';
+import { accepted, proposal, snapshotMark, snapshotSaved } from './events.ts';
 import { entriesOf, entryOf, follower, leader } from './server-fixture.ts';
 
 const keptBytes = 2 * weightOf(entryOf(1, 1));
@@ -49,4 +49,24 @@ test.each([
   const { server } = follower({ term: 2, snapshot: snapshotMark(3, 2), log: entriesOf(terms), keptBytes });
 
   expect(server).toMatchObject({ logStart: { index: 3 }, log: [] });
+});
+
+test.each([
+  ['what a follower lacks that has advanced', [20, 30], 100, 30],
+  ['nothing for one that has stalled since the last snapshot', [20, 20], 100, 51],
+  ['nothing if the snapshot is smaller than those entries', [20, 30], 21, 51],
+])('after two snapshots, a leader keeps %s (thesis §5.1)', (_what, [early, late], size, logStart) => {
+  const leading = leader({ term: 2, log: new Array<number>(49).fill(1), keptEntries: 0 }).saved();
+  const bytes = size * weightOf(entryOf(1, 1));
+  const compact = (index: number, matchIndex = 0) => {
+    leading.step(accepted({ from: 'n2', term: 2, matchIndex: index }));
+    leading.step(accepted({ from: 'n3', term: 2, matchIndex }));
+    leading.step({ type: 'CompactionRequested' }).step(snapshotSaved({ ...snapshotMark(index, 2), bytes }));
+  };
+  compact(50, early);
+  leading.step(proposal(1, 7)).saved();
+
+  compact(51, late);
+
+  expect(leading.server.logStart.index).toBe(logStart);
 });

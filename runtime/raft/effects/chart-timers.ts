@@ -30,8 +30,8 @@ export class ChartTimers {
   server: Server | null = null;
   /** This process's latest write of the term and the vote, if any. Its end is null while it lasts. */
   #voteWrite: { readonly beganMs: number; endMs: number | null } | null = null;
-  /** How long the latest vote of another server took to arrive, and the term after that election. */
-  #lateVote = { ms: 0, nextTerm: 0 };
+  /** The longest that a vote has taken to arrive since the last commit, and the term after its election. */
+  #lateVote = { ms: 0, nextTerm: 0, commitIndex: 0 };
   #writeBeganMs = 0;
   #isClosed = false;
 
@@ -65,8 +65,11 @@ export class ChartTimers {
     // The request was made before a restart, so its time is unknown. Measured from the clock's origin, the
     // voter could seem very slow, and one lost vote would stall the next election for dozens of timeouts.
     if (this.#voteWrite === null) return;
-    if (this.server?.leaderId === null && this.server.currentTerm === term)
-      this.#lateVote = { ms: this.#clock.nowMs() - this.#voteWrite.beganMs, nextTerm: term + 1 };
+    if (this.server?.leaderId !== null || this.server.currentTerm !== term) return;
+    const { commitIndex } = this.server;
+    const ms = this.#clock.nowMs() - this.#voteWrite.beganMs;
+    if (commitIndex !== this.#lateVote.commitIndex || ms > this.#lateVote.ms)
+      this.#lateVote = { ms, nextTerm: term + 1, commitIndex };
   }
 
   start(timer: TimerName): void;
@@ -102,7 +105,9 @@ export class ChartTimers {
     const forDelay = timerStretch(timer, this.#lengths, this.#clock.recentDelayMs?.() ?? 0);
     if (timer !== 'electionTimeout' || this.server === null) return forDelay;
     const { beganMs, endMs } = this.#voteWrite ?? { beganMs: 0, endMs: 0 };
-    const othersMs = this.#lateVote.nextTerm === this.server.currentTerm ? this.#lateVote.ms : 0;
+    // An election may take several terms. After a commit, the slow voter may have recovered.
+    const { ms, nextTerm, commitIndex } = this.#lateVote;
+    const othersMs = commitIndex === this.server.commitIndex && nextTerm <= this.server.currentTerm ? ms : 0;
     const voteWriteMs = Math.max((endMs ?? this.#clock.nowMs()) - beganMs, othersMs);
     return Math.max(forDelay, electionStretch(this.server, this.#lengths, voteWriteMs));
   }

@@ -8,10 +8,11 @@ import { ChartTimers } from '../../../runtime/raft/effects/chart-timers.ts';
 const lengths = { electionTimeoutMs: 100, heartbeatIntervalMs: 10 };
 
 /** Its log ends in term 1, and it knows no leader. */
-const serverIn = (currentTerm: number, role: string) =>
+const serverIn = (currentTerm: number, role: string, commitIndex = 0) =>
   ({
     role,
     currentTerm,
+    commitIndex,
     votedFor: 'n1',
     leaderId: null,
     log: [],
@@ -19,9 +20,11 @@ const serverIn = (currentTerm: number, role: string) =>
   }) as unknown as Server;
 
 it.each([
-  ['stretches the next election timeout', true, 0],
-  ['that was requested before a restart stretches nothing', false, 1],
-])('a late vote %s (§5.6)', (_, hasRequested, timeouts) => {
+  ['stretches the next election timeout', true, [2, 0], 0],
+  ['stretches that of a later term too', true, [3, 0], 0],
+  ['stretches nothing after a commit', true, [3, 1], 1],
+  ['that was requested before a restart stretches nothing', false, [2, 0], 1],
+] as const)('a late vote %s (§5.6)', (_, hasRequested, [term, commitIndex], timeouts) => {
   const [clock, expire] = [new VirtualClock(), vi.fn()];
   const timers = new ChartTimers(clock, () => 0, lengths, expire);
   const writeVote = () => {
@@ -33,10 +36,10 @@ it.each([
   clock.advance(5000);
   timers.noteVoteResponse(1);
 
-  timers.server = serverIn(2, 'candidate.volunteer');
+  timers.server = serverIn(term, 'candidate.volunteer', commitIndex);
   writeVote();
   timers.start('electionTimeout');
-  clock.advance(2 * lengths.electionTimeoutMs);
+  clock.advance(4 * lengths.electionTimeoutMs);
 
   expect(expire).toHaveBeenCalledTimes(timeouts);
 });

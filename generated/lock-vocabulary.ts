@@ -5,6 +5,7 @@ export type * from '../spec/locks.ts';
 export {
   lockEndMs,
   modesConflict,
+  renewalIsStale,
   renewalsAreUnconfirmed,
   requestHasExpired,
   requestHasTurn,

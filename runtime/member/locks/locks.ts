@@ -14,6 +14,7 @@ import {
   type LockRequestEvent,
   lockEndMs,
   type RequestQueued,
+  renewalIsStale,
   renewalsAreUnconfirmed,
 } from '../../../generated/lock-vocabulary.ts';
 import {
@@ -355,8 +356,8 @@ class LockRequest {
   #isStepping = true;
   /** Null until the request is sent. */
   #key: ByteString | null = null;
-  /** True once the turn of `#key` has been reported, which may happen before its write is confirmed. */
-  #hasTurn = false;
+  /** When the turn of `#key` was reported, which may happen before its write is confirmed. */
+  #turnMs: number | null = null;
   #cancelTurn: () => void = () => {};
   #nextRenewal: RunningTimer | null = null;
   #run: JobRun | null = null;
@@ -491,7 +492,9 @@ class LockRequest {
   }
 
   #onQueued(key: ByteString, queued: Omit<RequestQueued, 'type'>): void {
-    this.#scheduleRenewal(key);
+    // The TTL has been running since the write was sent.
+    const isDue = this.#dependencies.clock.nowMs() - queued.sentMs > this.#options.ttlMs / RENEWALS_PER_TTL;
+    this.#scheduleRenewal(key, isDue ? 0 : undefined);
     this.#send({ type: 'RequestQueued', ...queued });
     this.checkLeader();
     this.#checkTurn();
@@ -499,7 +502,9 @@ class LockRequest {
 
   #waitForTurn(key: ByteString): void {
     const onTurn = () => {
-      this.#hasTurn = true;
+      this.#turnMs = this.#dependencies.clock.nowMs();
+      if (key === this.keyInQueue && renewalIsStale(this.#request, this.#turnMs))
+        this.#scheduleRenewal(key, 0);
       this.#checkTurn();
     };
     const cancel = this.#dependencies.turns.waitForTurn(key, onTurn, (error) => this.withdraw(error));
@@ -509,16 +514,17 @@ class LockRequest {
     };
   }
 
-  /** Also called after each renewal, because the chart ignores a turn while the last renewal is too old. */
+  /** Also called after each renewal, because no job begins while the last one is too old. */
   #checkTurn(): void {
-    if (this.#hasTurn) this.#send({ type: 'TurnReached', atMs: this.#dependencies.clock.nowMs() });
+    if (this.#turnMs === null || renewalIsStale(this.#request, this.#turnMs)) return;
+    this.#send({ type: 'TurnReached', atMs: this.#dependencies.clock.nowMs() });
   }
 
   /** Forgets the turn too: a request that joins the queue again must not use that of its expired key. */
   #stopWaiting(): void {
     this.#nextRenewal?.cancel();
     this.#cancelTurn();
-    this.#hasTurn = false;
+    this.#turnMs = null;
   }
 
   /**

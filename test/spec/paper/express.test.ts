@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { PeerMessage } from '../../../spec/messages.ts';
-import { travelsExpress } from '../../../spec/rules/express.ts';
+import { EXPRESS_INCARNATIONS, travelsExpress } from '../../../spec/rules/express.ts';
 import { accepted, appendEntries, preVote, proposal, rejected, requestVoteResponse } from './events.ts';
 import { entriesOf, follower, leader } from './server-fixture.ts';
 import { hears, mark, pieces } from './snapshot-sender.ts';
@@ -93,6 +93,13 @@ test('votes and requests for a read index travel express, and entries and comman
 
   expect(express.filter(travelsExpress)).toEqual(express);
   expect(inOrder.filter(travelsExpress)).toEqual([]);
+});
+
+test('a command travels express in an incarnation of its own, so that it overtakes none of that (§5.6)', () => {
+  const command = (incarnation: number) => ({ type: 'ForwardRequest', kind: 'command', incarnation });
+
+  expect(travelsExpress(command(EXPRESS_INCARNATIONS - 1) as PeerMessage)).toBe(false);
+  expect(travelsExpress(command(EXPRESS_INCARNATIONS) as PeerMessage)).toBe(true);
 });
 
 test.each([

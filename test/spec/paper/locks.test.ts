@@ -4,7 +4,12 @@ import { describe, expect, test } from 'vitest';
 import type { StepEffects } from '../../../generated/lock-request/role.ts';
 import { start, step } from '../../../generated/lock-request/step.ts';
 import type { LockRequestEvent } from '../../../spec/locks.ts';
-import { renewalsAreUnconfirmed, requestHasExpired, requestHasTurn } from '../../../spec/rules/locks.ts';
+import {
+  renewalIsStale,
+  renewalsAreUnconfirmed,
+  requestHasExpired,
+  requestHasTurn,
+} from '../../../spec/rules/locks.ts';
 import { safety } from './safety-tag.ts';
 
 /** The request is certain for 800 of these 1200 ms: its clock may be slow, that of the servers fast. */
@@ -151,6 +156,13 @@ test(
     expect(renewalsAreUnconfirmed(request, 1300)).toBe(true);
   },
 );
+
+test('a job waits for a renewal if the last one is older than half the time limit at its turn (§6.4.1)', () => {
+  const request = { ttlMs, clockDrift, token: 7, renewedMs: 100 };
+
+  expect(renewalIsStale(request, 700)).toBe(false);
+  expect(renewalIsStale(request, 701)).toBe(true);
+});
 
 test(
   'a server removes a request when its whole time has passed since it learned of a renewal (§6.4.1)',

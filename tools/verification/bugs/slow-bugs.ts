@@ -5,6 +5,7 @@
 import type { KnownBug } from './known-bug.ts';
 
 const REQUESTS = 'runtime/raft/requests/client-requests.ts';
+const FORWARDER = 'runtime/raft/requests/request-forwarder.ts';
 const FIXED_WINDOW = {
   path: 'runtime/member/flight-limit.ts',
   from: 'const MIN_BYTES = 64 * 1024;',
@@ -65,5 +66,32 @@ export const slowBugs: readonly KnownBug[] = [
     why: 'On a narrow link, the renewal of a lock waits behind the windows of all writers.',
     simulation: { mode: 'slow', check: 'lock', firstSeed: 22 },
     ...FIXED_WINDOW,
+  },
+  {
+    id: 'renewal-waits-for-replica',
+    name: "a holder's renewal counts only once its own member has applied it",
+    why: 'A member with a slower link or disk lags without a bound, and loses its locks.',
+    simulation: { mode: 'slow', check: 'lock', firstSeed: 1 },
+    path: FORWARDER,
+    from: "if (isUrgent && outcome === 'done')",
+    to: 'if (false)',
+  },
+  {
+    id: 'renewal-waits-behind-writes',
+    name: 'a renewal is forwarded in order with the other commands',
+    why: 'On a narrow link, the uploads of a member cost it its locks.',
+    simulation: { mode: 'slow', check: 'lock', firstSeed: 1 },
+    path: FORWARDER,
+    from: 'const isExpress = isUrgent &&',
+    to: 'const isExpress = false &&',
+  },
+  {
+    id: 'hung-member-renews',
+    name: "the leader's response confirms a renewal however long its member has stalled",
+    why: 'A member whose disk hangs keeps its locks for ever.',
+    simulation: { mode: 'slow', check: 'hung', firstSeed: 1 },
+    path: 'runtime/raft/raft-server.ts',
+    from: '&& !this.requests.hasStalled',
+    to: '',
   },
 ];

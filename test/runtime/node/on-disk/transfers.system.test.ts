@@ -20,7 +20,7 @@ const MAX_UNSAVED = 80;
 /** n1 leads. */
 async function cluster() {
   const plan = drawHostsPlan(1, 0, { slow: true });
-  const slow = { ...defined(plan.slow), roundTripTicks: 2 };
+  const slow = { ...defined(plan.slow), roundTripTicks: 2, near: [] };
   const world = new World({ ...plan, slow, bytesPerTick: 100_000 }, null);
   world.timeline.settlesAllPromises = true;
   const wires = new SimulatedWires(world);

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { defined } from '../../../../runtime/base/assert.ts';
+import type { Lock } from '../../../../runtime/member/locks/locks.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { forStore } from '../../../../runtime/member/store-prefix.ts';
@@ -24,7 +25,7 @@ const DOCUMENT = 'x'.repeat(2_500_000);
 
 type Kind = 'hosts' | 'typed nodes';
 
-function planOf(kind: Kind): HostsPlan {
+function planOf(kind: Kind, near: readonly number[]): HostsPlan {
   const plan = drawHostsPlan(1, 0, { slow: true });
   const members = plan.hosts.slice(0, 3);
   return {
@@ -33,15 +34,15 @@ function planOf(kind: Kind): HostsPlan {
     groups: kind === 'hosts' ? [{ name: 'documents', members, use: 'map' }] : [],
     deploys: kind === 'hosts' ? null : { ...drawDeploys(new SeededRandom(1, 'nodes')), isOnNodes: true },
     groupLimits: { compactionLimits: defaultCompactionLimits, batchLimits: {}, flowLimits: {} },
-    slow: { ...defined(plan.slow), roundTripTicks: 2 },
+    slow: { ...defined(plan.slow), roundTripTicks: 2, near },
     bytesPerTick: 625,
   };
 }
 
 const files = (node: RaftNode) => openMap<string>(node, 'files');
 
-async function narrowCluster(kind: Kind) {
-  const world = new World(planOf(kind), null);
+async function narrowCluster(kind: Kind, near: readonly number[] = []) {
+  const world = new World(planOf(kind, near), null);
   world.timeline.settlesAllPromises = true;
   const hosts: SimulatedHost[] = [];
   const groups = new WatchedGroups({ world, hosts, tracedGroup: '', onGroup: () => undefined });
@@ -76,6 +77,18 @@ it('with a typed machine, a read at a follower does not wait behind a large writ
   const ticks = await ticksOf(files(defined(followers[0])).get('note'));
 
   expect(ticks).toBeLessThan(50);
+});
+
+it.each(['hosts', 'typed nodes'] as const)('on %s, a lock outlasts an upload of its member', async (kind) => {
+  const { leader, followers, pass, ticksOf } = await narrowCluster(kind, [0, 1]);
+  const follower = defined([leader, ...followers].find(({ id }) => id === 'h3'));
+  if (follower === leader) await Promise.all([leader.transferLeadership('h1'), pass(500)]);
+  const upload = async ({ isHeld }: Lock) => files(follower).set('document', DOCUMENT).then(isHeld);
+
+  const wasHeld = follower.locks.request('upload', { ttlMs: 2000 }, upload);
+
+  expect(await ticksOf(wasHeld)).toBeGreaterThan(4000);
+  expect(await wasHeld).toBe(true);
 });
 
 it('a leader that asks to quiesce stays in office while both followers upload a large value', async () => {

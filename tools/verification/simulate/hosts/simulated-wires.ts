@@ -4,6 +4,8 @@ import { MemorySockets, type Pipe } from '../../../../runtime/node/testing/memor
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Life } from '../life.ts';
 import { Cuts } from '../partition.ts';
+import { SharedLink } from '../slow/shared-link.ts';
+import { linkOf } from '../slow/slow-plan.ts';
 import type { World } from '../world.ts';
 import type { HostsPlan } from './hosts-plan.ts';
 
@@ -29,8 +31,8 @@ export class SimulatedWires {
   );
   readonly #world: World<HostsPlan>;
   readonly #random: SeededRandom;
-  /** For each link, the connections that have used it, and when their last byte so far has left. */
-  readonly #senders = new Map<string, Map<object, number>>();
+  /** Only with `--slow`. Otherwise each connection has the whole rate. */
+  readonly #links = new Map<string, SharedLink>();
 
   constructor(world: World<HostsPlan>) {
     this.#world = world;
@@ -49,11 +51,6 @@ export class SimulatedWires {
     const packets: { readonly atTick: number; readonly arrive: () => void }[] = [];
     /** When the last byte so far has left. */
     let leftTick = 0;
-    const link = `${from.number} ${to.number}`;
-    // With `--slow`, the connections that are still sending get equal shares of their link, as with TCP.
-    const rivalCount = () =>
-      [...(this.#senders.get(link) ?? [])].filter(([own, tick]) => own !== packets && tick > timeline.tick)
-        .length;
     const deliver = (resends: number) => {
       if (!this.isOpen(from, to)) {
         const ticks = Math.min(MAX_RESEND_TICKS, RESEND_TICKS * 2 ** resends);
@@ -66,20 +63,35 @@ export class SimulatedWires {
         packets.shift();
       }
     };
+    const travel = (sentTick: number, arrive: () => void) => {
+      const atTick = sentTick + this.#delay(from, to);
+      if (packets.push({ atTick, arrive }) === 1) timeline.at(atTick, null, () => deliver(0));
+    };
+    const link = plan.slow && this.#linkOf(from, to);
     return (byteCount, arrive) => {
       // A process that blocks runs to the end of its task in this tick, but its packets leave afterwards.
-      leftTick = Math.max(leftTick, timeline.tick, from.life?.busyUntilTick ?? 0);
-      if (!this.#world.healed) leftTick += (byteCount * (1 + rivalCount())) / plan.bytesPerTick;
-      if (plan.slow) this.#senders.set(link, (this.#senders.get(link) ?? new Map()).set(packets, leftTick));
-      const atTick = Math.floor(leftTick) + this.#delay();
-      if (packets.push({ atTick, arrive }) === 1) timeline.at(atTick, null, () => deliver(0));
+      const readyTick = Math.max(timeline.tick, from.life?.busyUntilTick ?? 0);
+      if (link !== undefined)
+        return link.send(packets, { byteCount, readyTick, onLeft: () => travel(timeline.tick, arrive) });
+      leftTick = Math.max(leftTick, readyTick) + (this.#world.healed ? 0 : byteCount / plan.bytesPerTick);
+      travel(Math.floor(leftTick), arrive);
     };
   }
 
-  #delay(): number {
+  #linkOf(from: WireEnd, to: WireEnd): SharedLink {
+    const world = this.#world;
+    const name = `${from.number} ${to.number}`;
+    const { bytesPerTick } = linkOf(world.plan, [from.number, to.number]);
+    const rate = () => (world.healed ? Number.MAX_SAFE_INTEGER : bytesPerTick);
+    const link = this.#links.get(name) ?? new SharedLink(world.timeline, rate);
+    this.#links.set(name, link);
+    return link;
+  }
+
+  #delay(from: WireEnd, to: WireEnd): number {
     const { healed, plan } = this.#world;
     if (healed) return plan.usualDelayTicks;
-    if (plan.slow) return plan.slow.roundTripTicks / 2;
+    if (plan.slow) return linkOf(plan, [from.number, to.number]).roundTripTicks / 2;
     const { drop, mostDelayTicks } = plan.faultRates;
     return this.#random.between(1, mostDelayTicks) + (this.#random.chance(drop) ? RESEND_TICKS : 0);
   }

@@ -6,7 +6,7 @@ import { SharedStore } from '../../../../runtime/member/shared-store.ts';
 import type { HostProgram } from '../hosts/host-program.ts';
 import type { HostDependencies, SimulatedHost } from '../hosts/simulated-host.ts';
 import type { WatchedGroup } from '../hosts/watched-groups.ts';
-import { IMPORT, keepsLocks, type SlowPlan } from './slow-plan.ts';
+import { IMPORT, type SlowPlan } from './slow-plan.ts';
 
 const PAYLOAD_BYTES = IMPORT.values * IMPORT.valueBytes;
 
@@ -14,28 +14,18 @@ export class ManyWriters {
   readonly #dependencies: HostDependencies;
   readonly #group: WatchedGroup;
   pendingCount = IMPORT.values;
-  #releaseLock = () => {};
 
   constructor(dependencies: HostDependencies, group: WatchedGroup) {
     this.#dependencies = dependencies;
     this.#group = group;
   }
 
-  /** A bystander takes a lock, and then the writers begin. */
   start(plan: SlowPlan, hosts: readonly SimulatedHost[]): void {
-    const { world } = this.#dependencies;
-    const random = world.random.fork('writers');
-    const anyProgram = () => random.pick(hosts).program as HostProgram;
-    const holder = anyProgram();
+    const random = this.#dependencies.world.random.fork('writers');
+    const used = plan.writersAt === 'oneMember' ? random.sample(hosts, 1) : hosts;
     for (const replica of this.#group.replicas) replica.sentBytes.clear();
-    const job = async ({ signal }: { signal: AbortSignal }) => {
-      signal.addEventListener('abort', () => world.fail('lock', holder.id, 'A bystander has lost its lock.'));
-      for (let writer = 0; writer < plan.writerCount; writer += 1) this.#write(anyProgram(), plan);
-      if (keepsLocks(plan, world.plan.bytesPerTick))
-        await new Promise<void>((resolve) => (this.#releaseLock = resolve));
-    };
-    const ttlMs = keepsLocks(plan, world.plan.bytesPerTick) ? 10_000 : 600_000;
-    void holder.call('lock', () => this.#nodeOf(holder).locks.request('bystander', { ttlMs }, job));
+    for (let writer = 0; writer < plan.writerCount; writer += 1)
+      this.#write(random.pick(used).program as HostProgram, plan);
   }
 
   /** Null once all writes have ended. */
@@ -45,9 +35,7 @@ export class ManyWriters {
         const seen = `It has sent ${bytes} bytes of commands to ${to}, for a payload of ${PAYLOAD_BYTES}.`;
         if (bytes > 2 * PAYLOAD_BYTES) this.#dependencies.world.fail('resent', id, seen);
       }
-    if (this.pendingCount > 0) return `${this.pendingCount} writes of the import have not ended.`;
-    this.#releaseLock();
-    return null;
+    return this.pendingCount > 0 ? `${this.pendingCount} writes of the import have not ended.` : null;
   }
 
   /** The writer has a session and a window of its own, like a client with a fast link to this member. */

@@ -1,5 +1,6 @@
 /** The bounds of `--slow`: how slow links and disks may be, and how soon the cluster must respond. */
 
+import { defined } from '../../../../runtime/base/assert.ts';
 import { defaultCompactionLimits, defaultTimers } from '../../../../runtime/raft/raft-node-options.ts';
 import { SeededRandom } from '../../../lib/seeded-random.ts';
 import { drawDeploys } from '../deploys/deploy-plan.ts';
@@ -9,6 +10,7 @@ const { electionTimeoutMs } = defaultTimers;
 const ROUND_TRIP_TICKS = [2, 2, 40, 150, electionTimeoutMs / 2];
 /** 5 Mbit/s, 20 Mbit/s and 1 Gbit/s. */
 const BYTES_PER_TICK = [625, 2500, 125_000];
+const NEAR_LINK = { bytesPerTick: 125_000, roundTripTicks: 2 };
 export const MAX_SYNC_TICKS = 2000;
 export const LARGE_BYTES = 1_000_000;
 /** All writers together. It takes the narrowest link 16 s. */
@@ -23,20 +25,43 @@ export const ONSET = { syncTicks: 150, ticks: 2000 };
 
 export interface SlowPlan {
   readonly roundTripTicks: number;
+  /** The numbers of the members that share a data centre: none, or a majority. Their links are not slow. */
+  readonly near: readonly number[];
   /** A host counts as a follower if it leads no group. */
   readonly slowDisks: 'none' | 'all' | 'followers' | 'one';
-  /** The duration of each sync on a slow disk; 0 if there is none. */
+  /** The duration of each sync on the slowest disk; 0 if none is slow. */
   readonly syncTicks: number;
+  /** By member, the share of that duration, if the followers' disks are slow. */
+  readonly syncShares: readonly number[];
   readonly writerCount: number;
+  readonly writersAt: 'oneMember' | 'allMembers';
   /** How the leader of the first group fails after the import. With `import`, it may be killed during it. */
   readonly ending: 'import' | 'kill' | 'slowDisk' | 'hungDisk';
 }
 
+interface Links {
+  readonly slow?: SlowPlan;
+  readonly bytesPerTick: number;
+}
+
+/** The slowest link between these members. */
+export function linkOf({ slow, bytesPerTick }: Links, members: readonly number[]): typeof NEAR_LINK {
+  const { near, roundTripTicks } = defined(slow);
+  return members.every((member) => near.includes(member)) ? NEAR_LINK : { bytesPerTick, roundTripTicks };
+}
+
 /**
- * Whether a renewal at a follower is in time. It and its response each wait behind a value of every writer.
+ * The TTL that "Slow links" in docs/limits.md asks for. It depends on the links from the leader to its
+ * majority, and not on the holder's. A failover adds its own time, and may make the slowest member count.
  */
-export const keepsLocks = ({ writerCount, syncTicks }: SlowPlan, bytesPerTick: number) =>
-  (writerCount * 2 * IMPORT.valueBytes) / bytesPerTick + 4 * syncTicks < 4000;
+export function lockTtlMs(links: Links, leader: number, hasFailover: boolean): number {
+  const slow = defined(links.slow);
+  const { bytesPerTick } = hasFailover ? links : linkOf(links, [leader]);
+  // The smallest window of a writer has room for two values.
+  const queuedTicks = (slow.writerCount * 2 * IMPORT.valueBytes) / bytesPerTick + 2500;
+  const failoverTicks = hasFailover ? deadlinesOf(slow).takeover : 0;
+  return Math.ceil(2.5 * (queuedTicks + 2 * slow.roundTripTicks + 2 * slow.syncTicks + failoverTicks));
+}
 
 export const deadlinesOf = ({ roundTripTicks, syncTicks, slowDisks }: SlowPlan) => ({
   // A read may wait for the round before its own, for a first slow sync, and for the leader's own log.
@@ -50,6 +75,8 @@ export const deadlinesOf = ({ roundTripTicks, syncTicks, slowDisks }: SlowPlan) 
   // The hint, both rounds of votes, the first entry and the write take a round trip or two each. The votes
   // take four syncs, and the two entries up to two each, behind a compaction that takes two more.
   takeover: electionTimeoutMs / 4 + 8 * roundTripTicks + 10 * syncTicks,
+  // One more for each member that has not waited for slower voters: a timeout, and both rounds of votes.
+  election: 2 * electionTimeoutMs + 2 * roundTripTicks + 4 * syncTicks,
   // A leader excuses its disk for up to 16 periods if commits were slow, even because of the link.
   transfer: ONSET.ticks + 20 * electionTimeoutMs + 8 * roundTripTicks + 12 * syncTicks,
 });
@@ -79,8 +106,10 @@ export function drawSlowness<Id>(seed: number, hosts: readonly Id[]) {
   // A follower needs a snapshot only if it lags by more than the window.
   const flowLimits = isLogShort ? { maxInFlightMessages: 4 } : {};
   const writerCount = random.fork('writers').pick(WRITER_COUNTS);
+  const roundTripTicks = random.pick(ROUND_TRIP_TICKS);
+  const unequal = drawUnequal(random.fork('unequal'), members.length);
   return {
-    slow: { roundTripTicks: random.pick(ROUND_TRIP_TICKS), slowDisks, syncTicks, writerCount, ending },
+    slow: { roundTripTicks, slowDisks, syncTicks, writerCount, ending, ...unequal },
     bytesPerTick: random.pick(ending === 'import' ? BYTES_PER_TICK.slice(0, 2) : BYTES_PER_TICK),
     hosts: members,
     groups: isOnNodes ? [] : groups,
@@ -91,5 +120,15 @@ export function drawSlowness<Id>(seed: number, hosts: readonly Id[]) {
     usualDelayTicks: 1,
     firstCallTick: 0,
     schedule: [],
+  };
+}
+
+function drawUnequal(random: SeededRandom, memberCount: number) {
+  const numbers = Array.from({ length: memberCount }, (_, number) => number);
+  const nearCount = random.pick([0, 0, memberCount - 1, (memberCount + 1) / 2]);
+  return {
+    near: random.sample(numbers, nearCount),
+    syncShares: numbers.map(() => random.pick([1, 1, 0.5, 0.1])),
+    writersAt: random.pick(['oneMember', 'allMembers'] as const),
   };
 }

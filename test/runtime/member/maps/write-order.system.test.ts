@@ -120,6 +120,41 @@ describe('overlapping writes of one key', () => {
   });
 });
 
+describe('an async update', () => {
+  const append = (mark: string) => (value: unknown) => `${value ?? ''}${mark}`;
+  const later = (mark: string) => async (value: unknown) => append(mark)(value);
+
+  it('sees the result of an earlier update, also if it then changes nothing', async () => {
+    const map = mapOf('n2');
+    cluster.bytesPerMs = 200;
+
+    const updates = [map.update('key', append('a')), map.update('key', async (same) => same)];
+
+    expect(await resultOf(Promise.all(updates))).toEqual(['a', 'a']);
+  });
+
+  it('may await another update of its key while it waits for an earlier one', async () => {
+    const map = mapOf('n2');
+    const nested = async (value: unknown) => `${value}${await map.update('key', (same) => same)}`;
+
+    const updates = [map.update('key', append('a')), map.update('key', nested)];
+
+    expect(await resultOf(Promise.all(updates))).toEqual(['a', 'aa']);
+  });
+
+  it('does not share the error of an earlier update that is aborted', async () => {
+    const [map, stop] = [mapOf('n2'), new AbortController()];
+    const aborted = map.update('key', append('a'), { signal: stop.signal }).catch(({ outcome }) => outcome);
+
+    const update = map.update('key', (value) => {
+      stop.abort();
+      return later('b')(value);
+    });
+
+    expect(await resultOf(Promise.all([aborted, update]))).toEqual(['refused', 'b']);
+  });
+});
+
 it.each([
   ['a value', () => 'mine'],
   ['a promise', async () => 'mine'],

@@ -4,6 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { SharedStore } from '../../../runtime/member/shared-store.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { SHARD_GROUP_PREFIX } from '../../../runtime/tables/host-tables.ts';
+import { GrowthLimit } from '../../../runtime/tables/shard-load.ts';
 import { INCOMING } from '../../../runtime/tables/shard-state.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { VirtualHosts } from '../groups/virtual-hosts.ts';
@@ -107,4 +108,31 @@ it('writers wait for the split of a growing shard, but not for ever', async () =
   }
 
   expect([seconds[0], Math.max(...seconds), seconds.at(-1)]).toEqual([0, 3, 0]);
+});
+
+/** Moves a shard to h3 that has outgrown `partBytes`, and cannot be split. */
+async function timeMove(beforeMove = () => {}) {
+  const { hosts, table } = await openImport('h1', MIB);
+  const { clock } = hosts.host('h1');
+  for (let row = 0; row < 8; row += 1) await hosts.settle(table.set(`inseparable/${row}`, 'x'.repeat(MIB)));
+  await hosts.settle(table.configure({ partBytes: MIB }));
+  const timeOf = async (call: Promise<unknown>, startMs = clock.nowMs()) =>
+    await hosts.settle(call.then(() => clock.nowMs() - startMs));
+  beforeMove();
+  return { moveMs: await timeOf(table.move('inseparable/', ['h3'])), timeOf, table };
+}
+
+it('the rows that a shard has received in a move do not hold back its writers', async () => {
+  const { table, timeOf } = await timeMove();
+
+  expect(await timeOf(table.set('inseparable/new', 'x'))).toBeLessThan(500);
+});
+
+it('a copy is not held back, even by a host that thinks the target waits for a split', async () => {
+  const spy = vi.spyOn(GrowthLimit.prototype, 'isExceeded');
+  onTestFinished(() => spy.mockRestore());
+
+  const { moveMs } = await timeMove(() => spy.mockReturnValue(true));
+
+  expect(moveMs).toBeLessThan(3000);
 });

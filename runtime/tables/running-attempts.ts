@@ -25,9 +25,9 @@ interface Pressure {
 export class RunningAttempts {
   /** By the id of each shard whose migration this host is running: whether its writers should wait. */
   readonly running = new Map<number, () => boolean>();
-  readonly #host: RaftHost;
   /** By shard id. The writes share one wait, so that they keep their order. */
-  readonly #holds = new Map<number, Promise<void>>();
+  readonly holds = new Map<number, Promise<void>>();
+  readonly #host: RaftHost;
 
   constructor(host: RaftHost) {
     this.#host = host;
@@ -46,9 +46,9 @@ export class RunningAttempts {
   /** What a write to the shard must wait for. */
   hold(shard: number, pressure: () => Pressure): Promise<void> | undefined {
     const { runner, awaitsSplit } = pressure();
-    if (this.#holds.has(shard) || (runner === undefined && !awaitsSplit)) return this.#holds.get(shard);
-    const hold = this.#wait(shard, pressure).finally(() => this.#holds.delete(shard));
-    this.#holds.set(shard, hold);
+    if (this.holds.has(shard) || (runner === undefined && !awaitsSplit)) return this.holds.get(shard);
+    const hold = this.#wait(shard, pressure).finally(() => this.holds.delete(shard));
+    this.holds.set(shard, hold);
     return hold;
   }
 

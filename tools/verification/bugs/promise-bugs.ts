@@ -30,7 +30,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'gaps-fill-quota',
     name: 'the gaps between values count towards the quota',
     why: 'A store whose values are overwritten stays full although it has room.',
-    simulation: { mode: 'tables', check: 'space', firstSeed: 316 },
+    simulation: { mode: 'tables', check: 'space', firstSeed: 332 },
     changes: [
       {
         path: 'runtime/member/store-quota.ts',
@@ -44,7 +44,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'expired-job-succeeds',
     name: 'a job that ends because its lease has expired counts as done',
     why: 'No server runs it again.',
-    simulation: { mode: 'tables', check: 'job', firstSeed: 1 },
+    simulation: { mode: 'tables', check: 'job', firstSeed: 2 },
     path: 'runtime/raft/leadership/job-run.ts',
     from: 'if (this.#hasExpired) this.check();',
     to: '',

@@ -188,6 +188,26 @@ export const stories: readonly Story[] = [
     planOf: (seed) => story(seed, { ...group('map'), ticks: 10_000 }),
   },
   {
+    promise: 'an async update takes effect after the earlier writes of its key',
+    bug: 'async-update-overtakes',
+    planOf: (seed) => story(seed, { ...group('map'), ticks: 5000 }),
+  },
+  {
+    promise: 'a migration to another host does not hold back its own copy',
+    bug: 'copy-held-back',
+    planOf: (seed) => {
+      const options = { splitBy: 'range', keepTogether: '/', partBytes: 8192, copies: 1 } as const;
+      const large = { options, clients: 1, valueBytes: 1_000_000, burstWrites: 7, mostThinkTicks: 1e6 };
+      return story(seed, { ...table(2000, { ...large, mostOperatorTicks: 1e6 }), ...defaultLimits });
+    },
+  },
+  {
+    promise: 'a lock is kept for the writes that its job has made to other groups',
+    bug: 'group-keeps-own-writes',
+    planOf: (seed) =>
+      story(seed, { ...group('idle'), release: { usesTable: false, usesShared: true }, ticks: 3000 }),
+  },
+  {
     promise: 'the replicas of a lost host are replaced',
     bug: 'lost-replica-kept',
     planOf: (seed) => life(seed, [lose, join]),

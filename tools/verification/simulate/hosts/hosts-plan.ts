@@ -199,7 +199,7 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   const schedule = [...drawSchedule(random.fork('schedule'), hosts.length, ticks), ...turns]
     .map((fault, number) => ({ ...fault, number }))
     // A damaged replica would be a majority, with a lost host or among fewer than three.
-    .filter(({ kind }) => kind !== 'damage' || !(losesHosts || hasFewCopies(life)));
+    .filter(({ kind }) => kind !== 'damage' || !(losesHosts || hasFewCopies(cluster)));
   return {
     seed,
     ticks,
@@ -228,10 +228,9 @@ export function drawHostsPlan(seed: number, ticks: number, limits: PlanLimits): 
   };
 }
 
-function hasFewCopies(life: LifePlan | null): boolean {
-  return (
-    life !== null && (life.founders < 3 || life.steps.some((step) => 'copies' in step && step.copies < 3))
-  );
+function hasFewCopies({ life, table }: Pick<HostsPlan, 'life' | 'table'>): boolean {
+  const configured = life?.steps.flatMap((step) => ('copies' in step ? step.copies : [])) ?? [];
+  return Math.min(life?.founders ?? 3, table?.options.copies ?? 3, ...configured) < 3;
 }
 
 /** What the operator does in a run. */
@@ -262,7 +261,7 @@ function drawHosts(random: SeededRandom, theme: Theme, limits: PlanLimits) {
   const { release, steps } = theme === 'releases' ? drawReleases(random, last) : { release: last, steps: [] };
   const founders = limits.servers ?? random.between(3, 5);
   const life: LifePlan = theme === 'replacements' && usesTable ? drawLife(random) : { founders, steps };
-  const table = usesTable ? drawTable(random.fork('table'), limits) : null;
+  const table = usesTable ? drawTable(random.fork('table'), theme, limits) : null;
   if (table === null || theme !== 'small quota') return { release, life, deploys: null, table };
   // With more rows, the live data would exceed 90 % of the quota, which the final status rightly reports.
   const smaller = { ...table, valueBytes: 10, width: Math.min(table.width, 60) };
@@ -332,6 +331,7 @@ function withRestore(seed: number, ticks: number, limits: PlanLimits): HostsPlan
     table,
     groupLimits,
     logLimits,
+    schedule: next.schedule.filter(({ kind }) => kind !== 'damage' || !hasFewCopies({ life: null, table })),
     joinTick: null,
     isRestored: true,
     lacksGroupMember: groups.some((group) => !old.groups.includes(group)),
@@ -385,13 +385,16 @@ function drawGroups(
  * A large `width` makes the keys of one `changeAll` span several writes of a migration, and several pages of
  * a scan.
  */
-function drawTable(random: SeededRandom, limits: PlanLimits): TablePlan {
+function drawTable(random: SeededRandom, theme: Theme, limits: PlanLimits): TablePlan {
   const clients = random.between(2, 6);
+  // An operator who replaces members configures `copies`. With a small quota, there is a second table.
+  const hasDefaultCopies = theme === 'replacements' || theme === 'small quota';
   return {
     options: {
       splitBy: random.chance(0.15) ? 'hash' : 'range',
       keepTogether: random.pick([':', ':', '/', '::', '→']),
       partBytes: random.pick([8192, 1 << 17, 1 << 26]),
+      ...(!hasDefaultCopies && { copies: random.fork('copies').between(1, 3) }),
     },
     clients: Math.min(clients, limits.clients ?? clients),
     families: random.between(2, 8),

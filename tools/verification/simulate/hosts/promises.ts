@@ -80,6 +80,7 @@ export class Promises {
       return;
     for (const reason of isReady ? this.#reasonsNotToServe(host) : [])
       if (note(`${id} ${reason}`) > GRACE_TICKS) world.fail('ready', id, `It is ready, although ${reason}.`);
+    this.#checkHeldWrites(program);
     const waste = drive.errors.length === 0 && this.#wastedQuota(program);
     // Only the quota of tables depends on the reports of other hosts.
     const graceTicks = world.plan.deploys === null ? 2 * GRACE_TICKS : SAMPLE_TICKS;
@@ -124,6 +125,17 @@ export class Promises {
       ...leaderless.map(({ name }) => `it knows no leader of ${name}`),
       ...lost.map(({ id }) => `it cannot reach the leader ${id}`),
     ];
+  }
+
+  /**
+   * A migration's target gets no other writes than the copy until it owns keys. Under faults the time of a
+   * read would not show that the copy is held back, so this asks the host.
+   */
+  #checkHeldWrites({ id, host, records }: HostProgram): void {
+    const { world, owners } = this.#dependencies;
+    for (const { to } of [...records.values()].flatMap(({ underWay }) => underWay))
+      if (tablesOfHosts.get(host)?.attempts.holds.has(to) && !owners.ownsKeys(`${SHARD_GROUP_PREFIX}${to}`))
+        world.fail('copy', id, `It holds back the rows that a migration copies to shard ${to}.`);
   }
 
   /** Describes a store that is full although its live data would leave room. */

@@ -37,7 +37,7 @@ export class Recovery {
 
   /**
    * Each group has a leader that a majority follows, and no other server is in the leader role. The `broken`
-   * host need not follow, but must step down unless it is paused.
+   * host need not follow, but must step down unless it is paused, or is the only voter.
    */
   missingLeader(broken: SimulatedHost | null): string | null {
     for (const { name, replicas } of this.usedGroups) {
@@ -51,7 +51,7 @@ export class Recovery {
         if (usable.some((replica) => canElect(replica, usable))) return `${name} has no leader.`;
         continue;
       }
-      if (leader.id === broken?.id)
+      if (leader.id === broken?.id && !canElect(leader, [leader]))
         return `${leader.id} is cut off, but still acts as the leader of ${name}.`;
       if (second !== undefined) return `${leader.id} and ${second.id} both act as the leader of ${name}.`;
       const followers = replicas.filter(({ running, state }) => running && state.leaderId === leader.id);

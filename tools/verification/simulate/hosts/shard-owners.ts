@@ -95,6 +95,10 @@ export class ShardOwners {
     return holds?.kind === 'range' && holds.kvs.length > 0;
   }
 
+  ownsKeys(name: string): boolean {
+    return this.#ranges.has(name);
+  }
+
   hasStrayRows(name: string): boolean {
     const rows = this.#readers.get(name)?.(rowsQuery);
     const owned = this.#ranges.get(name) ?? null;

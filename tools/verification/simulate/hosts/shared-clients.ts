@@ -1,12 +1,13 @@
 /** Uses the locks, maps and watches that a whole cluster shares, from members and from a client. */
 
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
-import { LockCheck } from '../lock-clients.ts';
 import type { ClientProgram } from './client-program.ts';
-import { holdLock, LOCK_TTLS_MS } from './group-clients.ts';
-import type { HostProgram } from './host-program.ts';
+import { HostProgram } from './host-program.ts';
+import { Jobs, LOCK_TTLS_MS } from './jobs.ts';
+import { writeBurst } from './map-bursts.ts';
 import type { Workload } from './workload.ts';
 
 const MAX_THINK_TICKS = 1000;
@@ -22,7 +23,8 @@ type User = HostProgram | ClientProgram;
 export class SharedClients {
   readonly #workload: Workload;
   readonly #client: ClientProgram;
-  readonly #check: LockCheck;
+  readonly #lockJobs: Jobs;
+  readonly #leaderJobs: Jobs;
   /** The keys whose writes were acknowledged. Each is written once. */
   readonly #acknowledged: string[] = [];
   /** The keys whose deletions were acknowledged, and the process that deleted each. */
@@ -34,7 +36,8 @@ export class SharedClients {
   constructor(workload: Workload, client: ClientProgram) {
     this.#workload = workload;
     this.#client = client;
-    this.#check = new LockCheck(workload.world);
+    this.#lockJobs = new Jobs(workload, 'the shared lock');
+    this.#leaderJobs = new Jobs(workload, 'the leader job');
     workload.repeat('shared', MAX_THINK_TICKS, async (program, random) => {
       if (program.release.usesShared) await this.#use(random.chance(0.3) ? client : program, random);
     });
@@ -75,8 +78,11 @@ export class SharedClients {
     this.#acknowledged.push(...kept);
     const outcome = await program.call('delete', () => openMap(member, 'map').delete(gone));
     if (typeof outcome !== 'string') this.#deleted.set(gone, program);
-    const job = { program, node: member, check: this.#check, ticks: random.between(1, 300) };
-    await holdLock(job, random.pick(LOCK_TTLS_MS));
+    void writeBurst(program, openMap(member, 'order'), gone, random);
+    const job = { random, ticks: random.between(1, 300) };
+    if (program instanceof HostProgram && member instanceof RaftNode && random.chance(0.3))
+      this.#leaderJobs.lead(member, { ...job, program }, false);
+    else await this.#lockJobs.hold(member, { ...job, program }, random.pick(LOCK_TTLS_MS));
   }
 
   async #watch(program: User): Promise<void> {

@@ -124,9 +124,11 @@ export class TableClients {
     });
   }
 
-  #reshard({ program, table, random }: Caller): Promise<unknown> {
-    const key = drawKey(random, this.#registers);
-    const hosts = random.sample(this.#workload.presentHosts, 3).map(({ id }) => id);
+  #reshard({ program, table, random }: Caller, registers = this.#registers): Promise<unknown> {
+    const key = drawKey(random, registers);
+    const hosts = random
+      .sample(this.#workload.presentHosts, this.#plan.options.copies ?? 3)
+      .map(({ id }) => id);
     const kind = random.pick(['split', 'split', 'merge', 'merge', 'move'] as const);
     const { life, joinTick } = program.world.plan;
     // A move may name a host that has not joined yet, or is leaving.
@@ -182,7 +184,8 @@ export class TableClients {
 
   /**
    * Issues many writes at once. If values are very large, one is close to the request limit, so that the
-   * write window holds the others back. The keys are deleted afterwards, so the live data is small again.
+   * write window holds the others back. Their shard may then migrate while it is large. The keys are deleted
+   * afterwards, so the live data is small again.
    */
   async #writeBurst(caller: Caller): Promise<void> {
     const { valueBytes } = this.#plan;
@@ -192,6 +195,7 @@ export class TableClients {
     await Promise.all(
       this.#burst.map((register) => this.#change(caller, register, { bytes: lengthOf(register) })),
     );
+    if (caller.random.chance(0.5)) await this.#reshard(caller, this.#burst);
     await Promise.all(this.#burst.map((register) => this.#change(caller, register, { bytes: null })));
   }
 

@@ -22,7 +22,9 @@ export class ManyWriters {
 
   start(plan: SlowPlan, hosts: readonly SimulatedHost[]): void {
     const random = this.#dependencies.world.random.fork('writers');
-    const used = plan.writersAt === 'oneMember' ? random.sample(hosts, 1) : hosts;
+    const distant = hosts.filter(({ number }) => !plan.near.includes(number));
+    const used =
+      plan.writersAt === 'allMembers' ? hosts : random.sample(distant.length > 0 ? distant : hosts, 1);
     for (const replica of this.#group.replicas) replica.sentBytes.clear();
     for (let writer = 0; writer < plan.writerCount; writer += 1)
       this.#write(random.pick(used).program as HostProgram, plan);

@@ -34,7 +34,8 @@ export interface SlowPlan {
   /** By member, the share of that duration, if the followers' disks are slow. */
   readonly syncShares: readonly number[];
   readonly writerCount: number;
-  readonly writersAt: 'oneMember' | 'allMembers';
+  /** At a distant member, each value has a writer of its own, so all are uploaded at once. */
+  readonly writersAt: 'oneMember' | 'distantMember' | 'allMembers';
   /** How the leader of the first group fails after the import. With `import`, it may be killed during it. */
   readonly ending: 'import' | 'kill' | 'slowDisk' | 'hungDisk';
 }
@@ -126,9 +127,13 @@ export function drawSlowness<Id>(seed: number, hosts: readonly Id[]) {
 function drawUnequal(random: SeededRandom, memberCount: number) {
   const numbers = Array.from({ length: memberCount }, (_, number) => number);
   const nearCount = random.pick([0, 0, memberCount - 1, (memberCount + 1) / 2]);
+  const near = random.sample(numbers, nearCount);
+  const syncShares = numbers.map(() => random.pick([1, 1, 0.5, 0.1]));
+  const writersAt = random.pick([nearCount > 0 ? 'distantMember' : 'oneMember', 'allMembers'] as const);
   return {
-    near: random.sample(numbers, nearCount),
-    syncShares: numbers.map(() => random.pick([1, 1, 0.5, 0.1])),
-    writersAt: random.pick(['oneMember', 'allMembers'] as const),
+    near,
+    syncShares,
+    writersAt,
+    ...(writersAt === 'distantMember' && { writerCount: IMPORT.values }),
   };
 }

@@ -11,6 +11,8 @@ import { entryAt } from './log.ts';
 const ENTRY_OVERHEAD_BYTES = 512;
 /** A follower that is down, or receives a snapshot, later needs all that was written meanwhile. */
 const LAGGING_FACTOR = 16;
+/** A follower whose link carries the writes lacks less than its snapshot. This allows for the overhead. */
+const CATCH_UP_FACTOR = 2;
 
 /** With the overhead, a limit in bytes also limits the number of entries. @thesis §5.2 */
 export function weightOf(entry: LogEntry): number {
@@ -32,19 +34,20 @@ export function lastUnkeptIndex(state: ServerState, { lastIncludedIndex }: Snaps
 /**
  * The last entry that no follower needs to catch up. Without this, a follower whose transfer outlasts the
  * interval of snapshots would need the next snapshot as soon as it has one, and so for ever. The entries stay
- * only while it advances, and while they are smaller than the snapshot. Call it before that is recorded.
+ * only while it advances, and a new snapshot would not be much shorter. Call it before that is recorded.
  * @thesis §5.1
  */
 export function lastUnawaitedIndex(state: ServerState, snapshot: SnapshotMetadata): number {
   // One that the last snapshot has left at the start of the log, and that is still there, has stalled.
   const leastIndex = Math.min(state.logStart.index + 1, state.snapshot?.lastIncludedIndex ?? 0);
+  const maxBytes = CATCH_UP_FACTOR * snapshot.bytes;
   let index: number = snapshot.lastIncludedIndex;
   for (const { role, matchIndex } of state.followers.values()) {
     if (!role.startsWith('replicate') || matchIndex < leastIndex || matchIndex >= index) continue;
     let bytes = 0;
-    for (let at: number = snapshot.lastIncludedIndex; at > matchIndex && bytes < snapshot.bytes; at -= 1)
+    for (let at: number = snapshot.lastIncludedIndex; at > matchIndex && bytes < maxBytes; at -= 1)
       bytes += weightOf(entryAt(state, at) as LogEntry);
-    if (bytes < snapshot.bytes) index = matchIndex;
+    if (bytes < maxBytes) index = matchIndex;
   }
   return index;
 }

@@ -52,9 +52,9 @@ test.each([
 });
 
 test.each([
-  ['what a follower lacks that has advanced', [20, 30], 100, 30],
+  ['what a follower lacks that has advanced', [20, 30], 16, 30],
   ['nothing for one that has stalled since the last snapshot', [20, 20], 100, 51],
-  ['nothing if the snapshot is smaller than those entries', [20, 30], 21, 51],
+  ['nothing if the snapshot is much smaller than those entries', [20, 30], 10, 51],
 ])('after two snapshots, a leader keeps %s (thesis §5.1)', (_what, [early, late], size, logStart) => {
   const leading = leader({ term: 2, log: new Array<number>(49).fill(1), keptEntries: 0 }).saved();
   const bytes = size * weightOf(entryOf(1, 1));

@@ -10,7 +10,9 @@ export interface NodeProblem {
    * - `machineBug`: a command or query of a typed machine has thrown a TypeError or the like. See `stack`.
    * - `snapshotRefused`: the state machine failed to take a snapshot, or the store could not read its own
    *   back, so the log cannot be compacted. Or a machine on disk has rejected the leader's files, or was
-   *   saved while its own were being read.
+   *   saved while a reader of its own had stalled.
+   * - `saveDelayed`: a machine on disk has more unsaved work than `maxUnsavedBytes`, because a follower or a
+   *   backup is reading its files. It is reported again whenever that has doubled.
    * - `incompleteStateMachine`: the state machine implements only part of an optional feature, such as
    *   snapshot() without restore().
    * - `commandSkipped`: a committed command was written for another kind of state machine.
@@ -27,6 +29,7 @@ export interface NodeProblem {
     | 'slowStateMachine'
     | 'machineBug'
     | 'snapshotRefused'
+    | 'saveDelayed'
     | 'incompleteStateMachine'
     | 'commandSkipped'
     | 'replicasDiverged'

@@ -269,7 +269,7 @@ function compactionLimitsOf({ stateMachine, compactionLimits }: RaftNodeOptions)
   const never = { maxEntries: Number.MAX_SAFE_INTEGER, maxBytes: Number.MAX_SAFE_INTEGER };
   const files = filesOf(stateMachine);
   if (files !== undefined) {
-    // The log of two usual saves. For a lagging follower, a leader keeps more than a transfer leaves unsaved.
+    // The log of two usual saves. For a lagging follower, a leader keeps more.
     const keptBytes = Math.ceil(files.maxUnsavedBytes / 4);
     const defaults = { ...defaultCompactionLimits, ...never, keptEntries: 0 };
     return { ...withDefaults(defaults, compactionLimits), keptBytes };

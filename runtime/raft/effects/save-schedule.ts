@@ -1,12 +1,12 @@
 /**
  * Decides when a machine on disk is saved. A save changes the files, so it waits for the followers and
- * backups that read them. Meanwhile commands are slowed down, or the pause of that save would have no limit.
+ * backups that read them, for as long as they advance.
  */
 
 import {
   type CompactionRequested,
   entryAt,
-  noFollowerReceivesSnapshot,
+  type NodeId,
   type ServerState,
   type SnapshotMetadata,
   snapshotIndex,
@@ -23,23 +23,20 @@ import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
 const DUE_SHARE = 1 / 8;
 /** A short command can change much, so the time of applying counts too. */
 const BYTES_PER_MS = 64 * 1024;
-/** A reader that delays a command for this long loses its files, well before requests time out. */
-const MAX_DELAY_MS = 2000;
-/** So do readers that make no progress for this long while a backup waits, because no command may come. */
+/** A reader that has not advanced for this long has stalled. */
 const MAX_STALL_MS = 20_000;
+/** It gets longer for what it has read: a follower verifies all that in the end, and it would be wasted. */
+const PATIENCE_BYTES_PER_MS = 10_000;
 const RETRY_MS = 1000;
 const POLL_MS = 20;
 const CHUNK_BYTES = 256 * 1024;
 
-const OUTRUN_ADVICE = 'If this recurs, write less meanwhile, or raise maxUnsavedBytes of onDisk().';
-const STALL_ADVICE = 'It made no progress while a backup waited. Check the disk that it writes to.';
-
-/** It waits for a snapshot that covers `index`, and then reads that. */
-interface Backup {
+/** A follower or a backup that reads the files. */
+interface Reader {
+  /** The snapshot that it reads covers this entry. A backup waits until there is one. */
   readonly index: number;
   offset: number;
-  /** While it waits for other readers: the sum of their offsets, and since when that is unchanged. */
-  blockedBy?: { readonly offsets: number; readonly sinceMs: number } | undefined;
+  advancedMs: number;
 }
 
 interface SaveScheduleDependencies {
@@ -53,11 +50,13 @@ interface SaveScheduleDependencies {
 
 export class SaveSchedule {
   readonly #dependencies: SaveScheduleDependencies;
-  readonly #backups = new Set<Backup>();
+  readonly #backups = new Set<Reader>();
+  /** Each outlasts a lost connection or a restart of its follower, after which the transfer may go on. */
+  readonly #transfers = new Map<NodeId, Reader>();
   /** The entries after the snapshot and up to `index` have `bytes`. `replayMs` is that of the snapshot. */
   #unsaved = { snapshotIndex: 0, index: 0, bytes: 0, replayMs: 0 };
-  /** The last entry that was waiting when commands were held back for a reader, until it is applied. */
-  #delayed: { readonly index: number; readonly sinceMs: number } | null = null;
+  /** The share of `maxUnsavedBytes` at which a save that still waits is reported next. */
+  #reportedShare = 1;
   /** A save that fails, as on a full disk, is not repeated before this time. */
   #retryAtMs = Number.NEGATIVE_INFINITY;
 
@@ -66,26 +65,26 @@ export class SaveSchedule {
   }
 
   get isPinned(): boolean {
-    return this.#backups.size > 0 && [...this.#backups].some((backup) => this.#isCovered(backup));
+    return this.#readers().some((reader) => !this.#hasStalled(reader));
   }
 
   /** The machine is saved at the end of a snapshot, and must still have the state of its index then. */
   get holdsCommands(): boolean {
-    return this.#dependencies.snapshots.isTaking || this.#outrunsReaders();
+    return this.#dependencies.snapshots.isTaking;
   }
 
   /** Call this after each step. */
   observe(): void {
     const { server, settings, onEvent } = this.#dependencies;
-    const isFull = server.snapshot !== null && settings.storage.thinBytes === undefined;
+    const share = this.#unsavedShare();
     // A full snapshot doubles the space, and each start would restore it again.
-    const isDue = this.#unsavedShare() >= DUE_SHARE || isFull || this.#backups.size > 0;
-    if (!isDue || !snapshotIsPossible(server) || settings.clock.nowMs() < this.#retryAtMs) return;
-    if (this.#hasReaders()) {
-      if (this.#delayMs() >= MAX_DELAY_MS) this.#dropReaders(OUTRUN_ADVICE);
-      else if (this.#stallMs() >= MAX_STALL_MS) this.#dropReaders(STALL_ADVICE);
-      else return;
-    }
+    const isFull = server.snapshot !== null && settings.storage.thinBytes === undefined;
+    const isAwaited = this.#backups.size > 0 && [...this.#backups].some((backup) => !this.#isCovered(backup));
+    const isDue = (share >= DUE_SHARE || isFull || isAwaited) && snapshotIsPossible(server);
+    const isBeginning = this.#watchTransfers();
+    if (!isDue || isBeginning || settings.clock.nowMs() < this.#retryAtMs) return;
+    if (this.isPinned) return this.#reportDelay(share);
+    if (this.#readers().length > 0) this.#dropReaders();
     this.#retryAtMs = settings.clock.nowMs() + RETRY_MS;
     onEvent({ type: 'CompactionRequested' });
   }
@@ -94,7 +93,7 @@ export class SaveSchedule {
   async pin(throwIfEnded: () => void) {
     const { server, settings } = this.#dependencies;
     // Registered before the save, because under load the next one would begin in the same step as it ends.
-    const backup = { index: server.lastApplied, offset: 0 };
+    const backup = { index: server.lastApplied, offset: 0, advancedMs: Number.POSITIVE_INFINITY };
     this.#backups.add(backup);
     try {
       this.observe();
@@ -114,24 +113,26 @@ export class SaveSchedule {
     return this.#open(backup);
   }
 
-  #open(backup: Backup): { snapshot: SnapshotMetadata; source: SnapshotSource } {
-    const { server, snapshots } = this.#dependencies;
+  #open(backup: Reader): { snapshot: SnapshotMetadata; source: SnapshotSource } {
+    const { server, snapshots, settings } = this.#dependencies;
     const snapshot = defined(server.snapshot);
+    backup.advancedMs = settings.clock.nowMs();
     const next = () => {
       if (backup.offset === snapshot.bytes) return null;
       const chunk = snapshots.read(snapshot, backup.offset, CHUNK_BYTES);
       if (chunk === null)
         throw new SnapshotRefusedError(
-          'Cannot finish the backup: the server has stopped, or has had to save its state machine meanwhile. ' +
-            'Try again with fewer writes, a faster destination, or a higher maxUnsavedBytes.',
+          'Cannot finish the backup: the server has stopped, has received the files of its leader, or has saved ' +
+            'its own because the backup had stalled. Check the destination, and try again.',
         );
       backup.offset += chunk.length;
+      backup.advancedMs = settings.clock.nowMs();
       return chunk;
     };
     return { snapshot, source: { next, close: () => void this.#backups.delete(backup) } };
   }
 
-  #isCovered({ index }: Backup): boolean {
+  #isCovered({ index }: Reader): boolean {
     return index <= snapshotIndex(this.#dependencies.server);
   }
 
@@ -141,7 +142,8 @@ export class SaveSchedule {
     if (index !== this.#unsaved.snapshotIndex) {
       this.#unsaved = { snapshotIndex: index, index, bytes: 0, replayMs: machine.replayMs };
       this.#retryAtMs = Number.NEGATIVE_INFINITY;
-      this.#delayed = null;
+      this.#reportedShare = 1;
+      this.#transfers.clear();
     }
     const unsaved = this.#unsaved;
     for (; unsaved.index < server.lastApplied; unsaved.index += 1)
@@ -150,54 +152,52 @@ export class SaveSchedule {
     return work / defined(settings.storage.machineFiles).maxUnsavedBytes;
   }
 
-  #hasReaders(): boolean {
+  #readers(): Reader[] {
+    return [...this.#transfers.values(), ...[...this.#backups].filter((backup) => this.#isCovered(backup))];
+  }
+
+  /** Returns true while a first chunk is on its way. The core's patience decides how long that may take. */
+  #watchTransfers(): boolean {
     const { server, settings } = this.#dependencies;
-    if (this.isPinned) return true;
-    const isSending = !noFollowerReceivesSnapshot(server);
-    return [...server.followers.values()].some(({ id, snapshotIndex: sent, snapshotOffset, nextOffset }) => {
-      if (sent === 0 || !settings.transport.isReachable(id)) return false;
-      // The core loses its patience after half a second. A save is nearly always due, and would waste all.
-      return isSending || (snapshotOffset > 0 && nextOffset < defined(server.snapshot).bytes);
-    });
+    let isBeginning = false;
+    for (const [id, { index }] of this.#transfers)
+      if ((server.followers.get(id)?.matchIndex ?? index) >= index) this.#transfers.delete(id);
+    for (const { id, role, snapshotIndex: index, snapshotOffset: offset } of server.followers.values()) {
+      const knownOffset = this.#transfers.get(id)?.offset ?? 0;
+      if (offset === 0)
+        isBeginning ||= role.startsWith('snapshot.taking') && settings.transport.isReachable(id);
+      else if (offset > knownOffset)
+        this.#transfers.set(id, { index, offset, advancedMs: settings.clock.nowMs() });
+      // It has begun again, so a save wastes little now. One that always fails would otherwise prevent all saves.
+      else if (offset < knownOffset) this.#transfers.delete(id);
+    }
+    return isBeginning;
   }
 
-  /** Half of the limit is free. The other half follows the progress of the foremost reader. */
-  #outrunsReaders(): boolean {
-    const { snapshot } = this.#dependencies.server;
-    if (snapshot === null || !this.#hasReaders()) return false;
-    return this.#unsavedShare() > (1 + Math.max(...this.#offsets()) / snapshot.bytes) / 2;
+  #hasStalled({ offset, advancedMs }: Reader): boolean {
+    const quietMs = this.#dependencies.settings.clock.nowMs() - advancedMs;
+    return quietMs >= MAX_STALL_MS + offset / PATIENCE_BYTES_PER_MS;
   }
 
-  #offsets(): number[] {
-    return [
-      ...[...this.#backups].map((backup) => backup.offset),
-      ...[...this.#dependencies.server.followers.values()].map(({ snapshotOffset }) => snapshotOffset),
-    ];
+  #reportDelay(share: number): void {
+    if (share < this.#reportedShare) return;
+    this.#reportedShare = 2 * share;
+    const [follower] = this.#transfers.keys();
+    const detail =
+      `The state machine is not saved while ${follower ?? 'a backup'} reads its files, and its unsaved work is ` +
+      `${Math.floor(100 * share)}% of maxUnsavedBytes. The log grows, and writes will wait longer for the ` +
+      'next save. Watch the free memory and disk space, or write less meanwhile.';
+    this.#dependencies.settings.onProblem({ kind: 'saveDelayed', peer: null, detail });
   }
 
-  /** For how long the oldest waiting backup has seen no reader advance. */
-  #stallMs(): number {
-    const backup = [...this.#backups].find((each) => !this.#isCovered(each));
-    if (backup === undefined) return 0;
-    const nowMs = this.#dependencies.settings.clock.nowMs();
-    const offsets = this.#offsets().reduce((sum, offset) => sum + offset);
-    if (backup.blockedBy?.offsets !== offsets) backup.blockedBy = { offsets, sinceMs: nowMs };
-    return nowMs - backup.blockedBy.sinceMs;
-  }
-
-  #delayMs(): number {
-    const { lastApplied, applyingIndex } = this.#dependencies.server;
-    const nowMs = this.#dependencies.settings.clock.nowMs();
-    if (lastApplied >= (this.#delayed?.index ?? 0))
-      this.#delayed = this.#outrunsReaders() ? { index: applyingIndex, sinceMs: nowMs } : null;
-    return nowMs - (this.#delayed?.sinceMs ?? nowMs);
-  }
-
-  #dropReaders(advice: string): void {
-    const what = this.isPinned ? 'A backup has failed' : 'The transfer to a member begins again';
-    const why = 'the state machine had to be saved before its files were read to the end';
-    const detail = `${what}, because ${why}. ${advice}`;
-    for (const backup of this.#backups) if (this.#isCovered(backup)) this.#backups.delete(backup);
+  #dropReaders(): void {
+    const [follower] = this.#transfers.keys();
+    const what = follower === undefined ? 'A backup has failed' : `The transfer to ${follower} begins again`;
+    const detail =
+      `${what}, because it has made no progress, and the state machine had to be saved. Check the disk that ` +
+      'it writes to, and the link.';
+    for (const reader of this.#readers()) this.#backups.delete(reader);
+    this.#transfers.clear();
     this.#dependencies.settings.onProblem({ kind: 'snapshotRefused', peer: null, detail });
   }
 }

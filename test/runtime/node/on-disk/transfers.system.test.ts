@@ -47,7 +47,8 @@ async function cluster() {
           // Left from the time in memory. It must not shorten the log that a follower needs.
           compactionLimits: { keptEntries: 2 },
           stateMachine: onDisk(member.counter, { maxUnsavedBytes: MAX_UNSAVED * (512 + ADD.length) }),
-          onProblem: ({ kind, detail }) => kind === 'snapshotRefused' && problems.push(detail),
+          onProblem: ({ kind, detail }) =>
+            ['snapshotRefused', 'saveDelayed'].includes(kind) && problems.push(detail),
           ...options,
         });
         member.node = await finish(opening);
@@ -62,7 +63,7 @@ async function cluster() {
   const add = async (count: number) => {
     for (let done = 0; done < count; done += 1) await finish(n1.node.propose(ADD));
   };
-  return { n1, n2, n3, timeline: world.timeline, problems, pass, finish, add };
+  return { n1, n2, n3, wires, timeline: world.timeline, problems, pass, finish, add };
 }
 
 /** n3 is down, and lacks more than the log holds. */
@@ -113,33 +114,77 @@ it('a restore that has finished is not abandoned, which could delete the new fil
   expect(n3.counter).toMatchObject({ restores: 1, abandons: 0 });
 });
 
-it('a transfer slows the writers down, so that the next save stays within the limit', async () => {
+it('a slow transfer delays the save and no write, and the follower then gets the log', async () => {
   const { n1, n3, problems, pass, add } = await beforeTransfer();
   await n3.start();
-  n3.machine.drive.syncTicks = 80;
+  n3.machine.drive.syncTicks = 700;
 
-  while (n3.counter.restores === 0) await add(1);
+  while (n3.counter.restores === 0) await add(1).then(() => pass(5));
   n3.machine.drive.syncTicks = 0;
+  await add(MAX_UNSAVED);
   await pass(2000);
 
-  expect(n1.counter.largestSave).toBeGreaterThan(0.75 * MAX_UNSAVED);
-  expect(n1.counter.largestSave).toBeLessThanOrEqual(MAX_UNSAVED + 1);
+  // That is more than a leader keeps for a follower that is down.
+  expect(n1.counter.largestSave).toBeGreaterThan(4 * MAX_UNSAVED);
+  expect(n1.counter.readBytes).toBeLessThan(1.2 * FILE_BYTES);
   expect(n3.counter).toMatchObject({ count: n1.counter.count, restores: 1 });
-  expect(problems).toEqual([]);
+  expect(problems.map((detail) => /while n3 reads .* is (\d)\d\d%/.exec(detail)?.[1])).toEqual([
+    '1',
+    '2',
+    '4',
+  ]);
 });
 
-it('a backup that stands still fails, and no write does', async () => {
-  const { n1, problems, finish, add } = await cluster();
-  const { source } = await finish(n1.node.captureState());
+it.each(['is cut off', 'verifies the files'])(
+  'a transfer goes on after its follower %s for 15 s',
+  async (what) => {
+    const { n1, n3, wires, timeline, pass, add } = await beforeTransfer();
+    if (what === 'verifies the files')
+      n3.counter.verify = () => new Promise((done) => timeline.after(15_000, null, done));
+    await n3.start();
+    while (n3.counter.receivedBytes < FILE_BYTES / 2) await pass(1);
 
-  await add(MAX_UNSAVED / 4);
-  n1.node.trigger({ type: 'CompactionRequested' });
-  await add(1);
-  expect(source.next()).not.toBeNull();
-  await add(MAX_UNSAVED);
+    if (what === 'is cut off') {
+      const cut = { shape: 'isolate', server: 2, other: 0, sides: 0 } as const;
+      wires.cuts.change(cut, 1);
+      timeline.after(15_000, null, () => wires.cuts.change(cut, -1));
+    }
+    for (let round = 0; round < 250; round += 1) await add(1).then(() => pass(100));
 
-  expect(() => source.next()).toThrow(/higher maxUnsavedBytes/);
-  expect(problems).toEqual([expect.stringContaining('A backup has failed')]);
+    expect(n1.counter.readBytes).toBeLessThan(1.2 * FILE_BYTES);
+    expect(n3.counter).toMatchObject({ count: n1.counter.count, restores: 1 });
+  },
+);
+
+it.each(['n1', 'n2'] as const)(
+  'a backup on %s lasts while it advances, and fails once it has stalled',
+  async (id) => {
+    const { problems, finish, pass, add, ...members } = await cluster();
+    const { source } = await finish(members[id].node.captureState());
+
+    for (let chunks = 0; chunks < 3; chunks += 1) {
+      await add(MAX_UNSAVED);
+      members[id].node.trigger({ type: 'CompactionRequested' });
+      await pass(15_000);
+      expect(source.next()).not.toBeNull();
+    }
+    expect(members[id].counter.count).toBe(3 * MAX_UNSAVED);
+    await pass(25_000);
+
+    expect(() => source.next()).toThrow(/the backup had stalled/);
+    expect(problems.at(-1)).toContain('A backup has failed');
+  },
+);
+
+it('a follower that rejects the files again and again does not prevent saves', async () => {
+  const { n1, n3, pass, add } = await beforeTransfer();
+  n3.counter.verify = () => Promise.reject(new Error('page 7 is malformed'));
+  await n3.start();
+
+  for (let round = 0; round < 200; round += 1) await add(1).then(() => pass(50));
+
+  expect(n3.counter.abandons).toBeGreaterThan(2);
+  expect(n1.counter.largestSave).toBeLessThan(MAX_UNSAVED);
 });
 
 it('a backup does not wait for ever for a follower whose disk hangs in a transfer', async () => {

@@ -17,7 +17,8 @@ import { StorageFailedError } from './storage/storage-errors.ts';
  */
 export interface DiskMachine extends Omit<StateMachine, 'snapshot' | 'restore'> {
   /**
-   * Called first, and possibly again after `close`. It must sync what an interrupted `save` has committed.
+   * Called first, and possibly again after `close`, before the node has started. It must sync what an
+   * interrupted `save` has committed.
    *
    * @param directory Exists, is locked, and belongs to this machine.
    * @returns The id of the saved state; 0 if the state is empty.
@@ -50,8 +51,8 @@ export interface DiskSink extends SnapshotSink {
 
 export interface OnDiskOptions {
   /**
-   * Limits the commands since the last save, and so the pause of the next one. Usually an eighth of it causes
-   * a save. The rest is for the time in which a member or a backup reads the files. Default: 256 MiB.
+   * An eighth of this, in commands since the last save, causes the next one. While a member or a backup reads
+   * the files, the save waits, and `onProblem` reports work beyond this size. Default: 256 MiB.
    */
   readonly maxUnsavedBytes?: number;
 }
@@ -104,6 +105,7 @@ class GuardedFiles implements MachineFiles {
   readonly maxUnsavedBytes: number;
   directory: string | null = null;
   isKept = false;
+  hasRun = false;
   readonly #machine: DiskMachine;
   /** That of the latest restore. */
   #verify: () => void | Promise<void> = ignore;

@@ -175,5 +175,16 @@ export async function metricsOf(node: OpenedNode): Promise<readonly Metric[]> {
     'Whether this server may run typed commands from its log, so that they must not change.',
     status.replaysCommands,
   );
-  return [...requestMetrics(measured), ...chartMetrics(measured), fullDiskMetric(status), version, replays];
+  const all = [
+    ...requestMetrics(measured),
+    ...chartMetrics(measured),
+    fullDiskMetric(status),
+    version,
+    replays,
+  ];
+  if (status.machineBytes === undefined) return all;
+  return [
+    ...all,
+    metric('raftchart_machine_bytes', 'The saved size of the machine on disk.', status.machineBytes),
+  ];
 }

@@ -194,6 +194,8 @@ export class EntryApplier {
   /** Applies an entry without a command. Such an entry may raise the machine version. */
   #applyNonCommand(entry: LogEntry): MachineResult {
     if (!raisesVersion(entry)) return noResult;
+    // A migration may take as long as many commands, and a restart would repeat it.
+    this.#hasRunCommand = true;
     const { index, command } = entry;
     try {
       this.#dependencies.stateMachine.applyVersion?.(command);

@@ -49,6 +49,8 @@ export interface MachineFiles {
   readonly directory: string | null;
   /** While this is true, a restore is of a thin snapshot, and leaves the files alone. */
   isKept: boolean;
+  /** Set once a server has run the machine. A close undoes its commands, but not the sessions around it. */
+  hasRun: boolean;
   open(directory: string): Promise<number>;
   save(id: number): Promise<void>;
   size(): number;

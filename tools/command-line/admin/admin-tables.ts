@@ -49,11 +49,13 @@ export function statusLines(status: AdminStatus): string[] {
       bytesText(bytes),
     ];
   });
+  const onDisk =
+    status.machineBytes === undefined ? '' : `, ${bytesText(status.machineBytes)} in the machine on disk`;
   const verdict =
     isSettled === false ? 'No problems, but replicas or votes are still moving.' : 'No problems.';
   return [
     `As ${member} sees it: term ${term}, ${leader === null ? 'no leader' : `${leader} leads`}, ` +
-      `${bytesText(storeBytes)} in maps and machines`,
+      `${bytesText(storeBytes)} in maps and machines${onDisk}`,
     ...historyLines(status.history),
     ...versionLines(status),
     '',

@@ -30,6 +30,8 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
   readonly leader: string | null;
   readonly term: number;
   readonly storeBytes: number;
+  /** Only with a state machine on disk: its saved size on the member that has responded. */
+  readonly machineBytes?: number | undefined;
   readonly members: readonly {
     readonly id: string;
     readonly role: 'leader' | 'follower' | 'learner';
@@ -73,7 +75,8 @@ const FULL =
   'Maps and typed machines are at their quota, and refuse new data. Delete keys, or raise quotaBytes.';
 
 function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
-  const { leaderId, currentTerm, configuration, followers, lastLogIndex, raftchartVersion } = node.status();
+  const { leaderId, currentTerm, configuration, followers, lastLogIndex, raftchartVersion, machineBytes } =
+    node.status();
   const leads = leaderId === node.id;
   const members = membersOf(configuration).map((id) => {
     const following = configuration.voters.includes(id) ? 'follower' : 'learner';
@@ -88,7 +91,15 @@ function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
     } as const;
   });
   const storeBytes = node.sharedStore.liveBytes;
-  return { member: node.id, raftchartVersion, leader: leaderId, term: currentTerm, storeBytes, members };
+  return {
+    member: node.id,
+    raftchartVersion,
+    leader: leaderId,
+    term: currentTerm,
+    storeBytes,
+    machineBytes,
+    members,
+  };
 }
 
 function memberProblems(

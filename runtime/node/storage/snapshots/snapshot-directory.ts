@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { SnapshotMetadata } from '../../../../generated/vocabulary.ts';
 import { defined } from '../../../base/assert.ts';
 import { BrokenInvariantError, type RaftError } from '../../../base/errors.ts';
+import { formatThrown } from '../../../base/format-value.ts';
 import { invalidArgument } from '../../../base/option-checks.ts';
 import { configurationProblem } from '../../../raft/storage/snapshot-metadata-bytes.ts';
 import {
@@ -93,12 +94,22 @@ export class SnapshotDirectory {
       throw invalidArgument(
         `Cannot open the state machine in ${path}: it is open in ${machine.directory}. Give each node its own.`,
       );
+    if (machine.hasRun)
+      throw invalidArgument(
+        `Cannot open the state machine in ${path}: it has run in a node before, and may remember commands that ` +
+          'are not saved. Create a new one for each start, with onDisk() and any SessionMachine around it.',
+      );
     files.makeDirectory(path);
     this.#machine = machine;
-    const saveId = await machine.open(path);
+    const isClaimed = files.list(directory).includes(CLAIM_FILE);
+    const isForeign = !isClaimed && files.list(path).length > 0;
+    const saveId = await machine.open(path).catch((error: Error) => {
+      // The usual advice is to replace the member, but this one has never had a state of its own.
+      if (isForeign) error.message = foreignFiles(path, error.cause);
+      throw error;
+    });
     this.#completeSave(saveId);
     this.open();
-    const isClaimed = files.list(directory).includes(CLAIM_FILE);
     // A restore leaves the id of another server in the files. They are this node's all the same.
     const mayBeRestored = isClaimed && this.#current !== null && this.thinBytes === undefined;
     if (!mayBeRestored && saveId !== (this.#current?.saveId ?? 0))
@@ -234,6 +245,10 @@ export class SnapshotDirectory {
       .toSorted();
   }
 }
+
+const foreignFiles = (path: string, cause: unknown) =>
+  `Cannot open the state machine in ${path}: that has files which this node has not saved, and open() has thrown ` +
+  `${formatThrown(cause)}. Nothing was deleted. Move them away, and import their data with commands.`;
 
 function wrongFiles(path: string, snapshot: SnapshotMetadata | null, saveId: number): DamagedStorageError {
   const expected =

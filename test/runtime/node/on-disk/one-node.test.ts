@@ -1,15 +1,17 @@
 /** A state machine on disk in a standalone node, with a real data directory. */
 
-import { readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import {
   backUp,
+  nodeMetrics,
   onDisk,
   openMap,
   openNode,
   type RaftNode,
   restoreBackup,
+  SessionMachine,
   type StateMachine,
 } from '../../../../runtime/entry-points/node.ts';
 import { testCluster } from '../../../../runtime/entry-points/testing.ts';
@@ -141,6 +143,49 @@ it('a migration that fails is reported with its version, not as a command', asyn
   });
 
   expect(String(failure)).toMatch(/switch to version 2 .* onVersion\(\) has thrown: .*no such table/);
+});
+
+it('a slow migration causes a save, so that no start repeats it', async () => {
+  const onVersion = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+  const stateMachine = onDisk(Object.assign(new SavedCounter(), { onVersion }), { maxUnsavedBytes: 2 ** 23 });
+
+  await using node = await openNode({
+    dataDir: newDirectory(),
+    stateMachine,
+    machineVersion: 2,
+    onProblem() {},
+  });
+
+  await expect.poll(() => node.status()).toMatchObject({ machineVersion: 2, machineBytes: 100 });
+});
+
+it.each([
+  ['alone', (machine: StateMachine) => machine],
+  ['with sessions', (machine: StateMachine) => new SessionMachine(machine)],
+])('a machine that has run %s is refused at the next start', async (_, wrap) => {
+  const options = { dataDir: newDirectory(), stateMachine: wrap(onDisk(new SavedCounter())) };
+  await (await openNode(options)).close();
+
+  await expect(openNode(options)).rejects.toThrow(/Create a new one for each start/);
+});
+
+it('files that a new node cannot open get the advice to move them, not to replace the member', async () => {
+  const dataDir = newDirectory();
+  mkdirSync(join(dataDir, 'machine'));
+  writeFileSync(join(dataDir, 'machine', 'state'), 'existing data');
+  const counter = Object.assign(new SavedCounter(), { open: () => JSON.parse('{') });
+
+  await expect(open(dataDir, counter)).rejects.toThrow(/Move them away, and import their data with commands/);
+});
+
+it('the status and the metrics have the size of the saved state', async () => {
+  await using node = await open(newDirectory(), new SavedCounter(undefined, 12_345));
+  expect(node.status().machineBytes).toBe(0);
+
+  await addSaveAdd(node);
+
+  expect(node.status().machineBytes).toBe(12_345);
+  expect(await nodeMetrics(node)).toContain('raftchart_machine_bytes 12345');
 });
 
 it('an asynchronous read stops the node, instead of backing up zeros', async () => {

@@ -2,14 +2,15 @@
 
 import { join } from 'node:path';
 import { defined } from '../../runtime/base/assert.ts';
+import { repository } from '../build/repository.ts';
 import { buildWithLibrary } from '../verification/torture/released-program.ts';
 import { WorkerProcess } from '../verification/torture/worker-process.ts';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
-import { extractSqliteExample } from './extract-sqlite-example.ts';
 import { median } from './load.ts';
 import type { OnDiskCalls, OnDiskMemberOptions } from './on-disk-member.ts';
 import { inTurns, progress } from './progress.ts';
+import { importSqliteExample, SQLITE_EXAMPLE } from './sqlite-example.ts';
 import { freePeers, temporaryFolder, withServers } from './with-servers.ts';
 
 type Member = WorkerProcess<OnDiskMemberOptions, OnDiskCalls>;
@@ -24,9 +25,10 @@ const LOAD_ROUNDS = 5;
 const JOIN_ROWS_PER_SECOND = 5000;
 
 export async function reportOnDisk(megabytes: number, { isQuick }: BenchSettings): Promise<Report> {
-  const example = temporaryFolder();
-  extractSqliteExample(example);
-  const path = await buildWithLibrary(null, join(example, 'member'), 'tools/bench/on-disk-member.ts');
+  const example = join(repository, SQLITE_EXAMPLE);
+  // On an old Node.js, this says which one is needed before any member starts.
+  await importSqliteExample(example);
+  const path = await buildWithLibrary(null, temporaryFolder(), 'tools/bench/on-disk-member.ts');
   const figures = await measure({ path, example }, megabytes, isQuick ? 1 : 5);
   return { figures, lines: linesOf(figures) };
 }

@@ -9,7 +9,7 @@ import { importSqliteExample } from './sqlite-example.ts';
 import type { MemberOptions } from './with-servers.ts';
 
 export interface OnDiskMemberOptions extends MemberOptions {
-  /** The folder of `extractSqliteExample`. */
+  /** The folder for `importSqliteExample`. */
   readonly example: string;
   readonly isBaseline?: boolean;
   readonly joinExisting?: boolean;

@@ -1,4 +1,7 @@
-/** The modules of docs/library/on-disk.md. Members import this file, so it must not load the compiler. */
+/**
+ * Loads docs/library/sqlite, so that tests and benchmarks run what users copy. It is compiled with the types
+ * of a newer Node.js, and its worker thread must stay a file of its own, so no bundle may include it.
+ */
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -11,16 +14,20 @@ export interface Definition {
   readonly schema: string;
   readonly commands: Procedures;
   readonly queries: Procedures;
+  readonly unchecked?: boolean;
 }
 
-interface SqliteExample {
+export interface SqliteExample {
   readonly bank: Definition;
   sqliteMachine(...definitions: Definition[]): DiskMachine;
   encode(request: readonly unknown[]): Uint8Array;
   decode(result: Uint8Array): { readonly value?: unknown; readonly error?: string };
 }
 
-/** `folder` is that of `extractSqliteExample`. */
+/** Where `npm run compile` puts the example, from the root of the repository. */
+export const SQLITE_EXAMPLE = 'dist/docs/library/sqlite';
+
+/** `folder` is the absolute path of `SQLITE_EXAMPLE`. */
 export async function importSqliteExample(folder: string): Promise<SqliteExample> {
   const load = (name: string) => import(pathToFileURL(join(folder, name)).href);
   return { ...(await load('sqlite-machine.js')), ...(await load('bank.js')) };

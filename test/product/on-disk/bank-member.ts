@@ -1,4 +1,4 @@
-/** A member with the bank of docs/library/on-disk.md. It reports when a save or a restore begins. */
+/** A member with the bank of docs/library/sqlite. It reports when a save or a restore begins. */
 
 import module from 'node:module';
 import {

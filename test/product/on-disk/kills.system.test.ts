@@ -1,12 +1,13 @@
-/** Three processes run the bank of docs/library/on-disk.md under load, and are killed again and again. */
+/** Three processes run the bank of docs/library/sqlite under load, and are killed again and again. */
 
 import { randomInt } from 'node:crypto';
 import { join, relative } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { defined } from '../../../runtime/base/assert.ts';
-import { extractSqliteExample } from '../../../tools/bench/extract-sqlite-example.ts';
+import { SQLITE_EXAMPLE } from '../../../tools/bench/sqlite-example.ts';
 import { freePeers } from '../../../tools/bench/with-servers.ts';
+import { repository } from '../../../tools/build/repository.ts';
 import { bundleProgram } from '../../../tools/verification/torture/released-program.ts';
 import { WorkerProcess } from '../../../tools/verification/torture/worker-process.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
@@ -33,14 +34,14 @@ class Bank {
   #lastMemo = 0;
 
   async start(): Promise<void> {
-    const example = newDirectory();
-    extractSqliteExample(example);
-    const path = await bundleProgram(example, relative(example, join(import.meta.dirname, 'bank-member.ts')));
+    const example = join(repository, SQLITE_EXAMPLE);
+    const folder = newDirectory();
+    const path = await bundleProgram(folder, relative(folder, join(import.meta.dirname, 'bank-member.ts')));
     // Compiling takes much of the time of a start.
-    vi.stubEnv('NODE_COMPILE_CACHE', join(example, 'cache'));
+    vi.stubEnv('NODE_COMPILE_CACHE', join(folder, 'cache'));
     const peers = await freePeers(['n1', 'n2', 'n3']);
     for (const id of Object.keys(peers)) {
-      const options = { id, peers, example, dataDir: join(example, id) };
+      const options = { id, peers, example, dataDir: join(folder, id) };
       const onReport = (report: unknown) => this.#steps.add(`${id} ${Object(report).kind}`);
       const onViolation = (message: string) => this.violations.push(message);
       this.members.push(new WorkerProcess(id, { path, options }, { network: null, onReport, onViolation }));

@@ -1,34 +1,11 @@
-/** The SQLite machine of docs/library/on-disk.md keeps the contract of that page. */
+/** The SQLite machine of docs/library/sqlite keeps the contract of docs/library/on-disk.md. */
 
 import { cpSync, readFileSync, rmSync, truncateSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { extractSqliteExample } from '../../../tools/bench/extract-sqlite-example.ts';
-import { importSqliteExample, type Sql } from '../../../tools/bench/sqlite-example.ts';
+import { expect, it } from 'vitest';
+import type { Sql } from '../../../tools/bench/sqlite-example.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-
-const example = newDirectory(afterAll);
-extractSqliteExample(example);
-const { bank, sqliteMachine, encode, decode } = await importSqliteExample(example);
-const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite');
-const run = (sql: Sql, text: string) => sql(text);
-
-const first = { ...bank, commands: { ...bank.commands, run }, queries: { run } };
-
-async function open(directory = newDirectory(), definitions = [first]) {
-  const machine = sqliteMachine(...definitions);
-  onTestFinished(() => machine.close());
-  const id = await machine.open(directory);
-  const apply = (...request: unknown[]) => decode(machine.apply(encode(request)));
-  const query = (text = 'SELECT name FROM accounts') => decode(machine.query(encode(['run', text]))).value;
-  const saved = () => {
-    const bytes = Buffer.alloc(machine.size());
-    machine.read(0, bytes);
-    return bytes;
-  };
-  return { machine, directory, id, apply, query, saved };
-}
+import { DatabaseSync, first, open, run, sqliteMachine } from './opened-machine.ts';
 
 async function savedWith(name: string) {
   const opened = await open();
@@ -38,7 +15,7 @@ async function savedWith(name: string) {
 }
 
 it('unsaved commands change no saved byte, and are gone after a close', async () => {
-  const { machine, directory, apply, query, saved } = await savedWith('Ann');
+  const { machine, directory, apply, saved } = await savedWith('Ann');
   const before = saved();
 
   apply('openAccount', 'larger than the cache'.repeat(200_000), 1);
@@ -46,7 +23,8 @@ it('unsaved commands change no saved byte, and are gone after a close', async ()
   await machine.close();
 
   expect(after.equals(before)).toBe(true);
-  expect(await machine.open(directory)).toBe(2 ** 48);
+  const { id, query } = await open(directory);
+  expect(id).toBe(2 ** 48);
   expect(query()).toEqual([{ name: 'Ann' }]);
 });
 
@@ -129,13 +107,19 @@ it.each([
   expect(apply(...request)).toEqual({ error: expect.any(String) });
 });
 
-it('a full database throws, which stops the server', async () => {
-  const { apply } = await open();
+it.each(['run', 'attempt'])(
+  'a full database stops the server, also if the command catches: %s',
+  async (name) => {
+    const { apply, connection } = await open();
+    connection.exec('PRAGMA max_page_count = 10');
 
-  apply('run', 'PRAGMA max_page_count = 10');
+    // With several rows, SQLite undoes only the statement, and the transaction goes on.
+    const text = "INSERT INTO accounts VALUES ('Ann', 1), (hex(zeroblob(100000)), 1)";
 
-  expect(() => apply('openAccount', 'x'.repeat(100_000), 1)).toThrow('full');
-});
+    expect(() => apply(name, text)).toThrow('full');
+    expect(connection.isTransaction).toBe(true);
+  },
+);
 
 it('an async command is refused, because its error would undo nothing', () => {
   const commands = { pay: async (sql: Sql) => sql('DELETE FROM accounts') };
@@ -143,36 +127,24 @@ it('an async command is refused, because its error would undo nothing', () => {
   expect(() => sqliteMachine({ ...first, commands })).toThrow('pay is async');
 });
 
-it.each(['COMMIT', ' end transaction'])('%s is refused, or a start would repeat commands', async (text) => {
-  const { machine, directory, apply, query } = await savedWith('Ann');
+it.each(['COMMIT', ' end transaction', '-- done\nCOMMIT'])(
+  '%j is refused, or a start would repeat commands',
+  async (text) => {
+    const { machine, directory, apply } = await savedWith('Ann');
+    apply('openAccount', 'Bob', 1);
+
+    expect(apply('run', text).error).toContain('may not use transactions');
+
+    await machine.close();
+    expect((await open(directory)).query()).toEqual([{ name: 'Ann' }]);
+    await expect(open(undefined, [{ ...first, schema: text }])).rejects.toThrow('may not use transactions');
+  },
+);
+
+it('a start refuses a file that was committed outside a save', async () => {
+  const { machine, directory, apply, connection } = await savedWith('Ann');
   apply('openAccount', 'Bob', 1);
-
-  expect(apply('run', text)).toEqual({ error: 'Only a save may commit' });
-
-  await machine.close();
-  await machine.open(directory);
-  expect(query()).toEqual([{ name: 'Ann' }]);
-  expect(() => sqliteMachine({ ...first, schema: `${first.schema}; COMMIT` })).toThrow('Only a save');
-});
-
-it('a command cannot write after its ROLLBACK', async () => {
-  const undo = (sql: Sql) => [sql('ROLLBACK'), sql('DELETE FROM accounts')];
-  const commands = { ...first.commands, undo };
-  const { machine, directory, apply, query } = await open(undefined, [{ ...first, commands }]);
-  apply('openAccount', 'Ann', 1);
-  await machine.save(1);
-
-  expect(() => apply('undo')).toThrow('has ended');
-
-  await machine.close();
-  await machine.open(directory);
-  expect(query()).toEqual([{ name: 'Ann' }]);
-});
-
-it('a start refuses a file that a command has committed', async () => {
-  const { machine, directory, apply } = await savedWith('Ann');
-  apply('openAccount', 'Bob', 1);
-  expect(() => apply('run', '-- done\nCOMMIT')).toThrow('has ended');
+  connection.exec('COMMIT');
   await machine.close();
 
   await expect(open(directory)).rejects.toThrow('no save id');
@@ -185,9 +157,9 @@ it('a query cannot write', async () => {
 });
 
 it('nothing is applied, read or saved once the transaction is lost', async () => {
-  const { machine, apply, query } = await savedWith('Ann');
+  const { machine, apply, query, connection } = await savedWith('Ann');
 
-  query('ROLLBACK');
+  connection.exec('ROLLBACK');
 
   expect(() => apply('openAccount', 'Bob', 1)).toThrow('has ended');
   expect(() => query()).toThrow('has ended');
@@ -208,9 +180,9 @@ it('a second definition takes effect with its version, and migrates once', async
   expect(query('SELECT * FROM accounts')).toEqual([{ name: 'Ann', balance: 1, tag: '42' }]);
   await machine.save(1);
   await machine.close();
-  await machine.open(directory);
-  machine.onVersion?.(2);
-  expect(apply('tag')).toEqual({ value: [] });
+  const restarted = await open(directory, [first, second]);
+  restarted.machine.onVersion?.(2);
+  expect(restarted.apply('tag')).toEqual({ value: [] });
 });
 
 it('a start refuses an edited definition, and a truncated file', async () => {
@@ -246,6 +218,6 @@ it('a migration that has failed can be corrected, and none can switch foreign ke
   expect(() => machine.onVersion?.(2)).toThrow(/no such table/);
   await machine.close();
 
-  await expect(open(directory, withMigration('PRAGMA foreign_keys = OFF'))).rejects.toThrow(/switched off/);
+  await expect(open(undefined, withMigration('PRAGMA foreign_keys = OFF'))).rejects.toThrow(/switched off/);
   await expect(open(directory, withMigration('DROP TABLE transfers'))).resolves.toMatchObject({ id: 0 });
 });

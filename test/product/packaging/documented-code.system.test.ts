@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import { repository } from '../../../tools/build/repository.ts';
+import { newDirectory } from '../../setup/new-directory.ts';
 import { TestProcess } from '../../setup/test-process.ts';
 import { repositoryFiles } from '../../tidy/source-file.ts';
 import { pollPause } from '../server/eventually.ts';
@@ -109,7 +110,11 @@ it('the example of a durable actor charges once, survives SIGKILL, and ends when
 
 it('the bank on SQLite rolls back a refused transfer, and finds its data in a second run', async () => {
   const port = await freePortRun(3);
-  const cwd = join(folder, 'docs/library');
+  const project = newDirectory();
+  linkPackage(project, 'raftchart', '..');
+  const files = repositoryFiles(repository, /^docs\/library\/sqlite\//);
+  expect(compilePrograms(project, files, 'types-node-newest')).toBe('');
+  const cwd = join(project, 'docs/library/sqlite');
   const code = readFileSync(join(cwd, 'bank-cluster.js'), 'utf8');
   const withFreePorts = code.replaceAll(/:238(\d)/g, (_, member) => `:${port + Number(member) - 1}`);
   writeFileSync(join(cwd, 'free-bank.js'), withFreePorts);

@@ -8,26 +8,6 @@ import { typeScriptBlocks } from '../../tidy/documents.ts';
 import type { SourceFile } from '../../tidy/source-file.ts';
 import { linkPackage } from './packed-package.ts';
 
-/** What the manual uses of Node.js 24. Our `@types/node` is that of Node.js 20, which lacks this module. */
-const SQLITE_TYPES = `declare module 'node:sqlite' {
-  type Value = null | number | bigint | string | Uint8Array;
-  class StatementSync {
-    readonly sourceSQL: string;
-    columns(): unknown[];
-    all(...values: Value[]): Record<string, Value>[];
-    get(...values: Value[]): Record<string, Value> | undefined;
-  }
-  class DatabaseSync {
-    constructor(path: string, options?: { timeout?: number });
-    readonly isOpen: boolean;
-    readonly isTransaction: boolean;
-    exec(sql: string): void;
-    prepare(sql: string): StatementSync;
-    close(): void;
-    [Symbol.dispose](): void;
-  }
-}`;
-
 /** A block that begins with a file name is a program of its own. The other blocks of a page form one. */
 export function programsIn({ path: page, text }: SourceFile): readonly SourceFile[] {
   // test/tools/kit/commands follows this tutorial in a real project.
@@ -41,10 +21,14 @@ export function programsIn({ path: page, text }: SourceFile): readonly SourceFil
 }
 
 /** Compiles the programs in a folder from which `raftchart` resolves. Returns the compiler's errors. */
-export function compilePrograms(folder: string, programs: readonly SourceFile[]): string {
-  for (const name of ['@types/node', '@statelyai/inspect', 'xstate', 'zod']) linkPackage(folder, name);
+export function compilePrograms(
+  folder: string,
+  programs: readonly SourceFile[],
+  types = '@types/node',
+): string {
+  linkPackage(folder, '@types/node', types);
+  for (const name of ['@statelyai/inspect', 'xstate', 'zod']) linkPackage(folder, name);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  writeFileSync(join(folder, 'sqlite.d.ts'), SQLITE_TYPES);
   for (const { path, text } of programs) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
@@ -53,6 +37,6 @@ export function compilePrograms(folder: string, programs: readonly SourceFile[])
   const [, documented = ''] = /npx tsc job\.ts (.*) &&/.exec(instructions) ?? [];
   const flags = [...documented.split(' '), '--strict', '--skipLibCheck', '--pretty', 'false'];
   const tsc = join(repository, 'node_modules/typescript/bin/tsc');
-  const files = ['sqlite.d.ts', ...programs.map(({ path }) => path)];
+  const files = programs.map(({ path }) => path);
   return spawnSync(process.execPath, [tsc, ...files, ...flags], { cwd: folder, encoding: 'utf8' }).stdout;
 }

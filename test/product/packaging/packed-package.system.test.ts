@@ -181,7 +181,9 @@ it('has a bundle of `serve` that runs a server, and the licenses of the packages
 it('has the manual, with no broken link or image', () => {
   const installed = fileTreeOf(join(packed.project, 'node_modules/raftchart'));
 
-  expect(installed.paths).toEqual(expect.arrayContaining(['README.md', 'docs/README.md']));
+  expect(installed.paths).toEqual(
+    expect.arrayContaining(['README.md', 'docs/README.md', 'docs/library/sqlite/sqlite-machine.ts']),
+  );
   expect(brokenLinksIn(installed)).toEqual([]);
 });
 

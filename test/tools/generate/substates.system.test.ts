@@ -17,6 +17,7 @@ it('all code compiles after every state has got a child', () => {
     'spec',
     'generated',
     'runtime',
+    'docs',
     'tools',
     'test',
     'package.json',

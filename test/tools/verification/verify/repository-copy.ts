@@ -13,6 +13,7 @@ const copied = [
   'spec',
   'generated',
   'runtime',
+  'docs',
   'tools',
   'test',
   'package.json',

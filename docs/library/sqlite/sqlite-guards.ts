@@ -1,0 +1,330 @@
+/** Runs the SQL of procedures, and refuses what would differ between members or after a restart. */
+
+import type { DatabaseSync, SQLOutputValue, StatementSync } from 'node:sqlite';
+import { sqlite } from './sqlite-files.js';
+
+/** An integer is read as a bigint only if a number cannot hold it. */
+export type Value = string | number | bigint | Uint8Array | null;
+export type Sql = (text: string, ...values: Value[]) => unknown[];
+/** Whose SQL is running. A migration counts as a command. For 'unchecked', see `Definition`. */
+export type Mode = 'command' | 'query' | 'unchecked';
+
+/** Every member refuses the same command, so this is a result and not a fault. */
+export class Refusal extends Error {
+  constructor(reason: string) {
+    super(`Refused: ${reason}`);
+  }
+}
+
+/** SQLITE_ERROR, SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH and SQLITE_RANGE. */
+const DETERMINISTIC_CODES = [1, 18, 19, 20, 25];
+
+/** An error without a code of SQLite is a refusal, or comes from the command's own code. */
+export function isDeterministic(error: unknown): boolean {
+  const { errcode } = Object(error);
+  return errcode === undefined || DETERMINISTIC_CODES.includes(errcode & 0xff);
+}
+
+/**
+ * The authorizer does not see these. ROLLBACK would undo all commands since the last save, a DEFERRED
+ * constraint or a foreign key to raft_save would fail the next save, and EXPLAIN shows memory addresses.
+ * SQL has no other spelling for a word, so comments and line breaks cannot hide one.
+ */
+export function refuseWords(text: string): void {
+  const [word] = /\b(ROLLBACK|DEFERRED|EXPLAIN|raft_save)\b/i.exec(text) ?? [];
+  if (word === undefined) return;
+  throw new Refusal(
+    `a schema or command may not contain the word ${word}. Use ABORT and immediate constraints. ` +
+      "Reword a name or comment; pass a string as an argument, or split it with '||'.",
+  );
+}
+
+/** Has SQLite's own functions, which a connection cannot get back once it has replaced them. */
+const plain = new sqlite.DatabaseSync(':memory:', { readBigInts: true });
+const calculators = new Map<string, StatementSync>();
+
+function functionsWhere(condition: string): Set<string> {
+  const rows = plain.prepare(`SELECT name FROM pragma_function_list WHERE type = 's' AND ${condition}`).all();
+  return new Set(rows.map(({ name }) => String(name)));
+}
+
+/** The flags are SQLITE_DETERMINISTIC and SQLITE_DIRECTONLY. */
+const VARYING = functionsWhere('flags & 0x800 = 0 AND builtin');
+const VARYING_IN_EXTENSIONS = functionsWhere('flags & 0x800 = 0 AND NOT builtin');
+const WITH_SIDE_EFFECTS = functionsWhere('flags & 0x80000');
+/** They are marked as deterministic, but read the clock or the time zone for some arguments. */
+const DATES = ['date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime', 'timediff'];
+
+/** If `isPure`, the call is in a generated column, where SQLite refuses the clock and the time zone. */
+function calculate(name: string, values: SQLOutputValue[], isPure: boolean): SQLOutputValue {
+  const key = `${name}_${values.length}_${isPure}`;
+  let statement = calculators.get(key);
+  if (statement === undefined) {
+    const columns = values.map((_, at) => `a${at}`);
+    const marks = values.map(() => '?');
+    let text = `SELECT "${name}"(${marks}) AS result`;
+    if (isPure) {
+      const all = ['id INTEGER PRIMARY KEY', ...columns, `result AS (${name}(${columns})) STORED`];
+      plain.exec(`CREATE TABLE IF NOT EXISTS ${key} (${all})`);
+      text = `REPLACE INTO ${key} VALUES (${['1', ...marks]}) RETURNING result`;
+    }
+    statement = plain.prepare(text);
+    calculators.set(key, statement);
+  }
+  return statement.all(...values)[0]?.result ?? null;
+}
+
+function varies(name: string): string {
+  const advice = name.match(/rowid|changes/) ? 'Use RETURNING, or pass' : 'Pass';
+  return `${name}() is not deterministic, so members could differ. ${advice} the value as an argument.`;
+}
+
+const codes: Record<string, number> = { ...sqlite.constants };
+const actions = (names: string) => new Set(names.split(' ').map((name) => codes[`SQLITE_${name}`]));
+const DATA = actions('SELECT READ INSERT UPDATE DELETE FUNCTION RECURSIVE PRAGMA');
+const TABLES = actions('CREATE_TABLE DROP_TABLE ALTER_TABLE CREATE_VTABLE DROP_VTABLE');
+const OBJECTS = actions('CREATE_INDEX DROP_INDEX REINDEX CREATE_VIEW DROP_VIEW CREATE_TRIGGER DROP_TRIGGER');
+const { SQLITE_CREATE_VTABLE, SQLITE_FUNCTION, SQLITE_INSERT, SQLITE_PRAGMA } = sqlite.constants;
+const { SQLITE_DENY, SQLITE_OK, SQLITE_READ, SQLITE_TRANSACTION, SQLITE_UPDATE } = sqlite.constants;
+
+/** Modules that keep all their state in tables. */
+const MODULES = /^(fts[345]|fts5vocab|fts4aux|rtree|rtree_i32|geopoly)$/i;
+/** Tables that exist without being created, and mostly describe the process or the file. */
+const BUILT_IN = /^(sqlite_.*|pragma_.*|dbstat|bytecode|tables_used)$/i;
+/** These are the same on all members, and ALTER TABLE or DROP TABLE reads them. */
+const REPLICATED = /^(sqlite_(master|temp_master|schema|sequence|stat\d)|pragma_quick_check)$/i;
+const FOREIGN_KEYS = 'foreign keys are always on, and cannot be switched off. Remove PRAGMA foreign_keys.';
+
+/** What a statement is about to do, also in its views and triggers. See sqlite3_set_authorizer. */
+interface Action {
+  code: number;
+  /** Usually a table or a PRAGMA. */
+  name: string;
+  /** A column, function or module, or the argument of a PRAGMA. */
+  detail: string | null;
+  database: string | null;
+  /** False for the statements that ALTER TABLE or a virtual table prepares while it runs. */
+  isPreparing: boolean;
+}
+
+function pragmaObjection({ name, detail, isPreparing }: Action): string | null {
+  if (/^foreign_keys$/i.test(name)) return FOREIGN_KEYS;
+  if (name === 'page_size' && detail === null) return null;
+  if (!isPreparing && (name === 'data_version' || name === 'quick_check')) return null;
+  return `PRAGMA ${name} is not replicated. Remove it, or read it in a query.`;
+}
+
+/** Each returns why an action is refused, or null. */
+const objections: Record<Mode, (action: Action) => string | null> = {
+  command(action) {
+    const { code, name, detail, database } = action;
+    if (!DATA.has(code) && !TABLES.has(code) && !OBJECTS.has(code))
+      return 'a command is atomic, and may not use transactions, savepoints, ATTACH or ANALYZE. Remove that.';
+    if (code === SQLITE_PRAGMA) return pragmaObjection(action);
+    // Every temporary object begins as a row of the temporary schema.
+    if (code === SQLITE_INSERT && database === 'temp')
+      return 'a restart would lose a temporary object. Create an ordinary one, or use WITH.';
+    if (code === SQLITE_READ && BUILT_IN.test(name) && !REPLICATED.test(name))
+      return `the table ${name} differs between members. Read it in a query.`;
+    if (code === SQLITE_CREATE_VTABLE && !MODULES.test(String(detail)))
+      return `the module ${detail} is not replicated. Use an ordinary table.`;
+    if (code === SQLITE_FUNCTION && VARYING_IN_EXTENSIONS.has(String(detail))) return varies(String(detail));
+    return null;
+  },
+  /** `PRAGMA query_only` refuses writes. This refuses changes to the connection, which commands share. */
+  query({ code, name, detail }) {
+    const isReport = /_(x?info|list|check)$/i.test(name);
+    const isSetting = detail !== null || /^(optimize|wal_checkpoint|incremental_vacuum)$/i.test(name);
+    if (code === SQLITE_PRAGMA && isSetting && !isReport) return `a query may not change PRAGMA ${name}.`;
+    if (code === SQLITE_FUNCTION && WITH_SIDE_EFFECTS.has(String(detail)))
+      return `a query may not call ${detail}(), which has side effects.`;
+    return DATA.has(code) ? null : 'a query may only read.';
+  },
+  unchecked({ code, name }) {
+    if (code === SQLITE_PRAGMA && /^foreign_keys$/i.test(name)) return FOREIGN_KEYS;
+    return code === SQLITE_TRANSACTION ? 'only a save may end the transaction.' : null;
+  },
+};
+
+interface Prepared {
+  statement: StatementSync;
+  /** The tables in which it may create a rowid. */
+  tables: Set<string>;
+}
+
+const LARGEST_ROWID = 2n ** 63n - 1n;
+const MAX_CACHED_STATEMENTS = 1000;
+
+function narrowIntegers(row: Record<string, SQLOutputValue>): unknown {
+  for (const [name, value] of Object.entries(row))
+    if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) row[name] = Number(value);
+  return row;
+}
+
+/** Guards a connection during `run` and `migrate`. In between, the machine's own statements are free. */
+export class Guards {
+  readonly #db: DatabaseSync;
+  /** By text. Only a prepare is authorized, so no statement serves two modes. Queries are not cached. */
+  readonly #statements = { command: new Map<string, Prepared>(), unchecked: new Map<string, Prepared>() };
+  /** By table: statements that find its largest possible rowid. */
+  readonly #probes = new Map<string | null, StatementSync[]>();
+  #mode: Mode | null = null;
+  /** Not null while a statement is being prepared. */
+  #tables: Set<string> | null = null;
+  #hasChangedSchema = false;
+  /** A refusal or a fault. It is the outcome of the procedure, even if that catches it. */
+  #failure: unknown = null;
+
+  constructor(db: DatabaseSync) {
+    this.#db = db;
+    // The authorizer is not enough: it sees no arguments, and not the functions of a saved CHECK.
+    for (const name of [...VARYING, ...DATES]) {
+      // An index or a generated column accepts only deterministic functions.
+      const options = { deterministic: DATES.includes(name), varargs: true, useBigIntArguments: true };
+      db.function(name, options, (...values) => this.#callFunction(name, values));
+    }
+    db.setAuthorizer((code, name, detail, database) =>
+      this.#authorize({ code, name: name ?? '', detail, database, isPreparing: this.#tables !== null }),
+    );
+  }
+
+  run<Result>(mode: Mode, procedure: (sql: Sql) => Result): Result {
+    this.#mode = mode;
+    this.#failure = null;
+    this.#hasChangedSchema = false;
+    try {
+      const result = procedure(this.#sql);
+      if (this.#failure !== null) throw this.#failure;
+      return result;
+    } catch (error) {
+      throw this.#failure ?? error;
+    } finally {
+      this.#mode = null;
+    }
+  }
+
+  migrate(mode: Mode, schema: string): void {
+    if (mode === 'command') refuseWords(schema);
+    this.run(mode, () => {
+      this.#db.exec(schema);
+      if (mode === 'command') this.#refuseLargestRowid(null);
+    });
+  }
+
+  readonly #sql: Sql = (text, ...values) => {
+    const mode = this.#mode;
+    if (mode === null) throw new Error('The procedure has returned. Call sql() synchronously.');
+    if (this.#failure !== null) throw this.#failure;
+    // The statement would be committed at once.
+    if (mode !== 'query' && !this.#db.isTransaction) throw new Error('The transaction has ended.');
+    try {
+      return this.#execute(mode, text, values);
+    } catch (error) {
+      // If the command went on after a full disk, this member alone would lack a write.
+      if (error instanceof Refusal || !isDeterministic(error)) this.#failure ??= error;
+      throw this.#failure ?? error;
+    }
+  };
+
+  #execute(mode: Mode, text: string, values: Value[]): unknown[] {
+    const cached = mode === 'query' ? undefined : this.#statements[mode].get(text);
+    const { statement, tables } = cached ?? this.#prepare(mode, text);
+    // A number would be bound as REAL.
+    const bound = values.map((value) => (Number.isSafeInteger(value) ? BigInt(Number(value)) : value));
+    const checkRowids = () => {
+      if (mode === 'command') for (const table of tables) this.#refuseLargestRowid(table);
+    };
+    let rows: Record<string, SQLOutputValue>[];
+    try {
+      rows = statement.all(...bound);
+    } catch (error) {
+      // INSERT OR FAIL keeps its earlier rows.
+      if (isDeterministic(error)) checkRowids();
+      throw error;
+    }
+    checkRowids();
+    return rows.map(narrowIntegers);
+  }
+
+  #prepare(mode: Mode, text: string): Prepared {
+    if (mode === 'command') refuseWords(text);
+    const tables = new Set<string>();
+    let statement: StatementSync;
+    this.#tables = tables;
+    try {
+      statement = this.#db.prepare(text);
+    } finally {
+      this.#tables = null;
+    }
+    if (statement.sourceSQL.trim() !== text.trim())
+      throw new Refusal(`pass one statement at a time: ${text}`);
+    statement.setReadBigInts(mode !== 'unchecked');
+    // A change of the schema may yet be undone.
+    if (mode !== 'query' && !this.#hasChangedSchema) {
+      const cache = this.#statements[mode];
+      if (cache.size === MAX_CACHED_STATEMENTS) cache.clear();
+      cache.set(text, { statement, tables });
+    }
+    return { statement, tables };
+  }
+
+  #authorize(action: Action): number {
+    if (this.#mode === null) return SQLITE_OK;
+    const objection = objections[this.#mode](action);
+    if (objection !== null) {
+      this.#failure ??= new Refusal(objection);
+      return SQLITE_DENY;
+    }
+    if (action.code === SQLITE_INSERT || action.code === SQLITE_UPDATE) this.#tables?.add(action.name);
+    if (!DATA.has(action.code)) {
+      // A cached statement would keep its old columns and `tables`, except on a member that has restarted.
+      this.#hasChangedSchema = true;
+      for (const cache of [this.#statements.command, this.#statements.unchecked, this.#probes]) cache.clear();
+    }
+    return SQLITE_OK;
+  }
+
+  #callFunction(name: string, values: SQLOutputValue[]): SQLOutputValue {
+    if (this.#mode !== 'command') {
+      if (name !== 'changes' && name !== 'last_insert_rowid') return calculate(name, values, false);
+      // These two describe this connection, and `run` reports them.
+      const statement = this.#db.prepare('SELECT 1');
+      statement.setReadBigInts(true);
+      const { changes, lastInsertRowid } = statement.run();
+      return name === 'changes' ? changes : lastInsertRowid;
+    }
+    try {
+      if (DATES.includes(name)) return calculate(name, values, true);
+    } catch (error) {
+      if (!/non-deterministic/.test(String(error))) throw error;
+      throw new Refusal(`${name}() would read the clock or the time zone. Pass the value as an argument.`);
+    }
+    throw new Refusal(varies(name));
+  }
+
+  /** Once a table has the largest rowid, SQLite picks the next ones at random. Null means all tables. */
+  #refuseLargestRowid(table: string | null): void {
+    const probes = this.#probes.get(table) ?? this.#prepareProbes(table);
+    if (probes.some((probe) => probe.get() !== undefined))
+      throw new Refusal(`after the rowid ${LARGEST_ROWID}, the next one would be random. Use a smaller key.`);
+  }
+
+  #prepareProbes(table: string | null): StatementSync[] {
+    const mode = this.#mode;
+    this.#mode = null;
+    try {
+      // A virtual table keeps its rows in shadow tables, whose names begin with its own.
+      const tables = this.#db.prepare(`
+        SELECT format('"%w"', name) AS quoted FROM pragma_table_list
+        WHERE type IN ('table', 'shadow') AND NOT wr
+          AND (:table IS NULL OR name = :table OR (type = 'shadow' AND instr(name, :table) = 1))`);
+      const probes = tables
+        .all({ table })
+        .map(({ quoted }) => this.#db.prepare(`SELECT 1 FROM ${quoted} WHERE _rowid_ = ${LARGEST_ROWID}`));
+      if (!this.#hasChangedSchema) this.#probes.set(table, probes);
+      return probes;
+    } finally {
+      this.#mode = mode;
+    }
+  }
+}

@@ -1,0 +1,1 @@
+import './differential.system.test.ts';

@@ -43,6 +43,7 @@ export function benchCommand(): Command {
     .option('--machines', 'typed commands from a client, also beside Redis, in N rounds (5)')
     .option('--against <commit>', 'for --machines: also measure this commit, in turns')
     .option('--on-disk', 'a state machine on SQLite with N MB (2000): rows, restarts, joins and pauses')
+    .option('--link-mbit <N>', 'for --on-disk: the rate of the link to the third member, in Mbit/s')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
     .option('--json', 'print one JSON object instead of text');
 }
@@ -64,6 +65,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     throw new Error('--against belongs to --machines. Add that flag, or use --compare.');
   if (flags.snapshots !== undefined && name !== 'blocked')
     throw new Error('--snapshots belongs to --blocked. Add that flag.');
+  if (flags.linkMbit !== undefined && name !== 'on-disk')
+    throw new Error('--link-mbit belongs to --on-disk. Add that flag.');
   if (flags.loadClient !== undefined && name !== 'etcd' && name !== 'compare')
     throw new Error('--load-client belongs to --etcd and --compare. Add one of these flags.');
   return {
@@ -78,6 +81,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     loadClient: (flags.loadClient ?? null) as 'go' | 'node' | null,
     /** Null if `--blocked` measures requests. */
     snapshotMegabytes: typeof flags.snapshots === 'string' ? countOf('--snapshots', flags.snapshots) : null,
+    /** Null for no limit. */
+    linkMbit: typeof flags.linkMbit === 'string' ? countOf('--link-mbit', flags.linkMbit) : null,
     redis: (flags.redis ?? null) as string | null,
     against: (flags.against ?? null) as string | null,
     clientCounts: String(flags.clients)

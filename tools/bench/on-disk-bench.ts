@@ -8,13 +8,14 @@ import { WorkerProcess } from '../verification/torture/worker-process.ts';
 import type { BenchSettings } from './command-line.ts';
 import type { Report } from './comparison-reports.ts';
 import { median } from './load.ts';
+import { openNarrowLink } from './narrow-link.ts';
 import type { OnDiskCalls, OnDiskMemberOptions } from './on-disk-member.ts';
 import { inTurns, progress } from './progress.ts';
 import { importSqliteExample, SQLITE_EXAMPLE } from './sqlite-example.ts';
 import { freePeers, temporaryFolder, withServers } from './with-servers.ts';
 
 type Member = WorkerProcess<OnDiskMemberOptions, OnDiskCalls>;
-type Program = { readonly path: string; readonly example: string };
+type Program = { readonly path: string; readonly example: string; readonly linkMbit: number | null };
 
 const ROWS_PER_MB = 1000;
 const SMALL_ROWS = 20 * ROWS_PER_MB;
@@ -24,12 +25,12 @@ const UNSAVED_ROWS = 8 * ROWS_PER_MB;
 const LOAD_ROUNDS = 5;
 const JOIN_ROWS_PER_SECOND = 5000;
 
-export async function reportOnDisk(megabytes: number, { isQuick }: BenchSettings): Promise<Report> {
+export async function reportOnDisk(megabytes: number, { isQuick, linkMbit }: BenchSettings): Promise<Report> {
   const example = join(repository, SQLITE_EXAMPLE);
   // On an old Node.js, this says which one is needed before any member starts.
   await importSqliteExample(example);
   const path = await buildWithLibrary(null, temporaryFolder(), 'tools/bench/on-disk-member.ts');
-  const figures = await measure({ path, example }, megabytes, isQuick ? 1 : 5);
+  const figures = await measure({ path, example, linkMbit }, megabytes, isQuick ? 1 : 5);
   return { figures, lines: linesOf(figures) };
 }
 
@@ -47,13 +48,22 @@ function measure(program: Program, megabytes: number, restarts: number) {
 
 /** Without `peers`, the member is a cluster of its own. */
 async function withMember<Result>(
-  { path, example }: Program,
+  { path, example, linkMbit }: Program,
   given: Partial<OnDiskMemberOptions> & { readonly id: string },
   use: (member: Member) => Promise<Result>,
 ): Promise<Result> {
-  const peers = { ...given.peers, ...(await freePeers([given.id])) };
+  const { address = '', behindLink = '' } = await freePeers(['address', 'behindLink']);
+  const peers = { ...given.peers, [given.id]: address };
+  const isDistant = given.id === 'n3' && linkMbit !== null;
+  if (isDistant) await openNarrowLink(address, behindLink, linkMbit);
   const create = (folder: string): [Member] => {
-    const options = { ...given, example, peers, dataDir: join(folder, given.id) };
+    const options = {
+      ...given,
+      example,
+      peers,
+      listen: isDistant ? behindLink : address,
+      dataDir: join(folder, given.id),
+    };
     return [new WorkerProcess(given.id, { path, options })];
   };
   return await withServers(create, ([member]) => use(member));
@@ -119,7 +129,8 @@ async function measureJoin(leader: Member, joiner: Member) {
   };
   const [writes] = await Promise.all([leader.ask('write', { rowsPerSecond: JOIN_ROWS_PER_SECOND }), add()]);
   const dataBytes = await joiner.ask('dataBytes');
-  return { id, writes, dataBytes, ...(await joiner.ask('usage')) };
+  const leaderRssBytes = (await leader.ask('usage')).peakRssBytes;
+  return { id, writes, dataBytes, leaderRssBytes, ...(await joiner.ask('usage')) };
 }
 
 function linesOf(figures: Awaited<ReturnType<typeof measure>>): string[] {
@@ -137,10 +148,10 @@ function linesOf(figures: Awaited<ReturnType<typeof measure>>): string[] {
     `CPU time of a restart with ${megabytes} MB: ${samples(restarts.large)}`,
     `  20 MB, same recent writes: ${compared(restarts.small)}`,
     `  20 MB, just loaded: ${compared(restarts.justLoaded)}`,
-    ...joins.flatMap(({ id, writes, peakRssBytes, receivedBytes, dataBytes }) => [
+    ...joins.flatMap(({ id, writes, peakRssBytes, receivedBytes, dataBytes, leaderRssBytes }) => [
       `${id} joins in ${writes.seconds.toFixed(1)} s: peak RSS ${round(peakRssBytes / 1e6)} MB, ` +
         `is sent ${times(receivedBytes, dataBytes)} the data`,
-      `  meanwhile: ${pauses(writes)}`,
+      `  meanwhile: ${pauses(writes)}; the leader's peak RSS so far is ${round(leaderRssBytes / 1e6)} MB`,
     ]),
     `Three members, full load: ${pauses(steady)}`,
   ];

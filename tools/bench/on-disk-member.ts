@@ -13,6 +13,7 @@ export interface OnDiskMemberOptions extends MemberOptions {
   readonly example: string;
   readonly isBaseline?: boolean;
   readonly joinExisting?: boolean;
+  readonly listen?: string;
 }
 
 interface Load {

@@ -45,6 +45,10 @@ interface Links {
   readonly bytesPerTick: number;
 }
 
+interface Windows {
+  readonly groupLimits: { readonly flowLimits: { readonly maxInFlightMessages?: number } };
+}
+
 /** The slowest link between these members. */
 export function linkOf({ slow, bytesPerTick }: Links, members: readonly number[]): typeof NEAR_LINK {
   const { near, roundTripTicks } = defined(slow);
@@ -52,16 +56,20 @@ export function linkOf({ slow, bytesPerTick }: Links, members: readonly number[]
 }
 
 /**
- * The TTL that "Slow links" in docs/limits.md asks for. It depends on the links from the leader to its
+ * The TTL that "Slow links" in docs/limits.md asks for. It depends on the links and disks of the leader's
  * majority, and not on the holder's. A failover adds its own time, and may make the slowest member count.
  */
-export function lockTtlMs(links: Links, leader: number, hasFailover: boolean): number {
-  const slow = defined(links.slow);
-  const { bytesPerTick } = hasFailover ? links : linkOf(links, [leader]);
-  // The smallest window of a writer has room for two values.
-  const queuedTicks = (slow.writerCount * 2 * IMPORT.valueBytes) / bytesPerTick + 2500;
+export function lockTtlMs(plan: Links & Windows, leader: number, hasFailover: boolean): number {
+  const slow = defined(plan.slow);
+  const { bytesPerTick } = hasFailover ? plan : linkOf(plan, [leader]);
+  const syncTicks = slow.slowDisks === 'one' && !hasFailover ? 0 : slow.syncTicks;
+  const commitTicks = 2 * slow.roundTripTicks + 2 * syncTicks;
+  // The smallest queue of a writer has room for two values.
+  const bytes = Math.min(2 * slow.writerCount, IMPORT.values) * IMPORT.valueBytes;
+  const windowBytes = plan.groupLimits.flowLimits.maxInFlightMessages === undefined ? 8 * 2 ** 20 : 2 ** 20;
+  const queuedTicks = bytes / bytesPerTick + (bytes / windowBytes) * commitTicks + 2500;
   const failoverTicks = hasFailover ? deadlinesOf(slow).takeover : 0;
-  return Math.ceil(2.5 * (queuedTicks + 2 * slow.roundTripTicks + 2 * slow.syncTicks + failoverTicks));
+  return Math.ceil(2.5 * (queuedTicks + commitTicks + failoverTicks));
 }
 
 export const deadlinesOf = ({ roundTripTicks, syncTicks, slowDisks }: SlowPlan) => ({

@@ -110,7 +110,7 @@ export class SlowRun {
     const { world, hosts } = this.#dependencies;
     const leader = this.#firstLeader;
     const holder = defined(hosts.find((host) => host !== leader));
-    const ttlMs = lockTtlMs(world.plan, holder.number, false);
+    const ttlMs = lockTtlMs(world.plan, holder.number, true);
     const bystanders = new Bystanders([], this.#firstGroup.name, ttlMs);
     let hasMoved = false;
     this.#leaving = holder;

@@ -81,8 +81,8 @@ export class SaveSchedule {
     const isFull = server.snapshot !== null && settings.storage.thinBytes === undefined;
     const isAwaited = this.#backups.size > 0 && [...this.#backups].some((backup) => !this.#isCovered(backup));
     const isDue = (share >= DUE_SHARE || isFull || isAwaited) && snapshotIsPossible(server);
-    const isBeginning = this.#watchTransfers();
-    if (!isDue || isBeginning || settings.clock.nowMs() < this.#retryAtMs) return;
+    this.#watchTransfers(isDue);
+    if (!isDue || settings.clock.nowMs() < this.#retryAtMs) return;
     if (this.isPinned) return this.#reportDelay(share);
     if (this.#readers().length > 0) this.#dropReaders();
     this.#retryAtMs = settings.clock.nowMs() + RETRY_MS;
@@ -114,9 +114,9 @@ export class SaveSchedule {
   }
 
   #open(backup: Reader): { snapshot: SnapshotMetadata; source: SnapshotSource } {
-    const { server, snapshots, settings } = this.#dependencies;
+    const { server, snapshots } = this.#dependencies;
     const snapshot = defined(server.snapshot);
-    backup.advancedMs = settings.clock.nowMs();
+    backup.advancedMs = this.#idleMs();
     const next = () => {
       if (backup.offset === snapshot.bytes) return null;
       const chunk = snapshots.read(snapshot, backup.offset, CHUNK_BYTES);
@@ -126,7 +126,7 @@ export class SaveSchedule {
             'its own because the backup had stalled. Check the destination, and try again.',
         );
       backup.offset += chunk.length;
-      backup.advancedMs = settings.clock.nowMs();
+      backup.advancedMs = this.#idleMs();
       return chunk;
     };
     return { snapshot, source: { next, close: () => void this.#backups.delete(backup) } };
@@ -156,27 +156,30 @@ export class SaveSchedule {
     return [...this.#transfers.values(), ...[...this.#backups].filter((backup) => this.#isCovered(backup))];
   }
 
-  /** Returns true while a first chunk is on its way. The core's patience decides how long that may take. */
-  #watchTransfers(): boolean {
+  /**
+   * A follower that begins again has advanced only once it is further than before. Otherwise followers that
+   * reject the files would prevent all saves. While no save is due, it can be given another chance.
+   */
+  #watchTransfers(isDue: boolean): void {
     const { server, settings } = this.#dependencies;
-    let isBeginning = false;
     for (const [id, { index }] of this.#transfers)
       if ((server.followers.get(id)?.matchIndex ?? index) >= index) this.#transfers.delete(id);
-    for (const { id, role, snapshotIndex: index, snapshotOffset: offset } of server.followers.values()) {
-      const knownOffset = this.#transfers.get(id)?.offset ?? 0;
-      if (offset === 0)
-        isBeginning ||= role.startsWith('snapshot.taking') && settings.transport.isReachable(id);
-      else if (offset > knownOffset)
-        this.#transfers.set(id, { index, offset, advancedMs: settings.clock.nowMs() });
-      // It has begun again, so a save wastes little now. One that always fails would otherwise prevent all saves.
-      else if (offset < knownOffset) this.#transfers.delete(id);
+    for (const { id, snapshotIndex: index, snapshotOffset: offset } of server.followers.values()) {
+      if (index === 0 || !settings.transport.isReachable(id)) continue;
+      const knownOffset = this.#transfers.get(id)?.offset ?? -1;
+      if (offset > knownOffset || (!isDue && offset > 0 && offset < knownOffset))
+        this.#transfers.set(id, { index, offset, advancedMs: this.#idleMs() });
     }
-    return isBeginning;
   }
 
   #hasStalled({ offset, advancedMs }: Reader): boolean {
-    const quietMs = this.#dependencies.settings.clock.nowMs() - advancedMs;
-    return quietMs >= MAX_STALL_MS + offset / PATIENCE_BYTES_PER_MS;
+    return this.#idleMs() - advancedMs >= MAX_STALL_MS + offset / PATIENCE_BYTES_PER_MS;
+  }
+
+  /** The time without that of the state machine, during which no reader can advance. */
+  #idleMs(): number {
+    const { settings, machine } = this.#dependencies;
+    return settings.clock.nowMs() - machine.replayMs;
   }
 
   #reportDelay(share: number): void {

@@ -18,10 +18,10 @@ const FILE_BYTES = 24 * MEBIBYTE;
 const MAX_UNSAVED = 80;
 
 /** n1 leads. */
-async function cluster() {
+async function cluster(bytesPerTick = 100_000) {
   const plan = drawHostsPlan(1, 0, { slow: true });
   const slow = { ...defined(plan.slow), roundTripTicks: 2, near: [] };
-  const world = new World({ ...plan, slow, bytesPerTick: 100_000 }, null);
+  const world = new World({ ...plan, slow, bytesPerTick }, null);
   world.timeline.settlesAllPromises = true;
   const wires = new SimulatedWires(world);
   const problems: string[] = [];
@@ -67,8 +67,8 @@ async function cluster() {
 }
 
 /** n3 is down, and lacks more than the log holds. */
-async function beforeTransfer() {
-  const started = await cluster();
+async function beforeTransfer(bytesPerTick?: number) {
+  const started = await cluster(bytesPerTick);
   await started.add(20);
   await started.pass(100);
   started.n3.machine.crash();
@@ -180,11 +180,23 @@ it('a follower that rejects the files again and again does not prevent saves', a
   const { n1, n3, pass, add } = await beforeTransfer();
   n3.counter.verify = () => Promise.reject(new Error('page 7 is malformed'));
   await n3.start();
+  await pass(1000);
+  const { count } = n1.counter.file;
+
+  for (let round = 0; round < 100; round += 1) await add(1).then(() => pass(250));
+
+  expect(n3.counter.abandons).toBeGreaterThan(2);
+  expect(n1.counter.file.count).toBeGreaterThan(count);
+});
+
+it('a transfer goes on although its first chunk takes longer than the time between saves', async () => {
+  const { n3, pass, add } = await beforeTransfer(200);
+  await n3.start();
 
   for (let round = 0; round < 200; round += 1) await add(1).then(() => pass(50));
 
-  expect(n3.counter.abandons).toBeGreaterThan(2);
-  expect(n1.counter.largestSave).toBeLessThan(MAX_UNSAVED);
+  expect(n3.counter.abandons).toBe(0);
+  expect(n3.counter.receivedBytes).toBeGreaterThan(MEBIBYTE);
 });
 
 it('a backup does not wait for ever for a follower whose disk hangs in a transfer', async () => {

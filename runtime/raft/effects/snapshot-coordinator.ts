@@ -82,6 +82,11 @@ export class SnapshotCoordinator {
     return this.#job?.isTaking === true || this.#waiting?.isTaking === true;
   }
 
+  /** True during a call of the storage, which includes the commit. */
+  get isWriting(): boolean {
+    return this.#job?.isBusy === true;
+  }
+
   /** Whether the disk is behind the chunks that the leader has sent. */
   get hasBacklog(): boolean {
     return (this.#waiting ?? this.#job)?.hasBacklog === true;

@@ -91,7 +91,7 @@ export const slowBugs: readonly KnownBug[] = [
     why: 'A member whose disk hangs keeps its locks for ever.',
     simulation: { mode: 'slow', check: 'hung', firstSeed: 6 },
     path: 'runtime/raft/raft-server.ts',
-    from: '&& !this.requests.hasStalled',
+    from: '&& !this.hasStalled()',
     to: '',
   },
 ];

@@ -74,9 +74,13 @@ function calculate(name: string, values: SQLOutputValue[], isPure: boolean): SQL
   return statement.all(...values)[0]?.result ?? null;
 }
 
+const USE_A_VALUE = 'Use a constant or a value from the request, also instead of a default or trigger.';
+
 function varies(name: string): string {
-  const advice = name.match(/rowid|changes/) ? 'Use RETURNING, or pass' : 'Pass';
-  return `${name}() is not deterministic, so members could differ. ${advice} the value as an argument.`;
+  if (/^(match|bm25|highlight|snippet|offsets|matchinfo)$/.test(name))
+    return `${name}() works only in a query. In a command, search an FTS5 table with FROM table('text').`;
+  const advice = /rowid|changes/.test(name) ? 'Use RETURNING.' : USE_A_VALUE;
+  return `${name}() is not deterministic, so members could differ. ${advice}`;
 }
 
 const codes: Record<string, number> = { ...sqlite.constants };
@@ -85,10 +89,11 @@ const DATA = actions('SELECT READ INSERT UPDATE DELETE FUNCTION RECURSIVE PRAGMA
 const TABLES = actions('CREATE_TABLE DROP_TABLE ALTER_TABLE CREATE_VTABLE DROP_VTABLE');
 const OBJECTS = actions('CREATE_INDEX DROP_INDEX REINDEX CREATE_VIEW DROP_VIEW CREATE_TRIGGER DROP_TRIGGER');
 const { SQLITE_CREATE_VTABLE, SQLITE_FUNCTION, SQLITE_INSERT, SQLITE_PRAGMA } = sqlite.constants;
+const { SQLITE_CREATE_TABLE, SQLITE_DROP_TABLE } = sqlite.constants;
 const { SQLITE_DENY, SQLITE_OK, SQLITE_READ, SQLITE_TRANSACTION, SQLITE_UPDATE } = sqlite.constants;
 
 /** Modules that keep all their state in tables. */
-const MODULES = /^(fts[345]|fts5vocab|fts4aux|rtree|rtree_i32|geopoly)$/i;
+const MODULES = /^(fts[345]|rtree|rtree_i32|geopoly)$/i;
 /** Tables that exist without being created, and mostly describe the process or the file. */
 const BUILT_IN = /^(sqlite_.*|pragma_.*|dbstat|bytecode|tables_used)$/i;
 /** These are the same on all members, and ALTER TABLE or DROP TABLE reads them. */
@@ -105,6 +110,8 @@ interface Action {
   database: string | null;
   /** False for the statements that ALTER TABLE or a virtual table prepares while it runs. */
   isPreparing: boolean;
+  /** The trigger, view or WITH table that does it. */
+  source: string | null;
 }
 
 function pragmaObjection({ name, detail, isPreparing }: Action): string | null {
@@ -163,6 +170,8 @@ function narrowIntegers(row: Record<string, SQLOutputValue>): unknown {
 
 /** Guards a connection during `run` and `migrate`. In between, the machine's own statements are free. */
 export class Guards {
+  /** In a rehearsal no row calls a function, so a statement is refused if it names one that varies. */
+  isRehearsing = false;
   readonly #db: DatabaseSync;
   /** By text. Only a prepare is authorized, so no statement serves two modes. Queries are not cached. */
   readonly #statements = { command: new Map<string, Prepared>(), unchecked: new Map<string, Prepared>() };
@@ -172,6 +181,8 @@ export class Guards {
   /** Not null while a statement is being prepared. */
   #tables: Set<string> | null = null;
   #hasChangedSchema = false;
+  /** What the current statement does to the schema. */
+  #changes: Action[] = [];
   /** A refusal or a fault. It is the outcome of the procedure, even if that catches it. */
   #failure: unknown = null;
 
@@ -183,9 +194,10 @@ export class Guards {
       const options = { deterministic: DATES.includes(name), varargs: true, useBigIntArguments: true };
       db.function(name, options, (...values) => this.#callFunction(name, values));
     }
-    db.setAuthorizer((code, name, detail, database) =>
-      this.#authorize({ code, name: name ?? '', detail, database, isPreparing: this.#tables !== null }),
-    );
+    db.setAuthorizer((...[code, name, detail, database, source]) => {
+      const isPreparing = this.#tables !== null;
+      return this.#authorize({ code, name: name ?? '', detail, database, isPreparing, source });
+    });
   }
 
   run<Result>(mode: Mode, procedure: (sql: Sql) => Result): Result {
@@ -205,9 +217,15 @@ export class Guards {
 
   migrate(mode: Mode, schema: string): void {
     if (mode === 'command') refuseWords(schema);
-    this.run(mode, () => {
-      this.#db.exec(schema);
-      if (mode === 'command') this.#refuseLargestRowid(null);
+    this.run(mode, (sql) => {
+      if (mode !== 'command') return this.#db.exec(schema);
+      // SQLite finds the end of each statement. The SELECT makes a statement of a final comment.
+      for (let rest = `${schema}\n;SELECT 1`; rest !== ''; ) {
+        const text = this.#db.prepare(rest).sourceSQL;
+        sql(text);
+        rest = rest.slice(text.length);
+      }
+      this.#refuseLargestRowid(null);
     });
   }
 
@@ -227,8 +245,10 @@ export class Guards {
   };
 
   #execute(mode: Mode, text: string, values: Value[]): unknown[] {
+    this.#changes = [];
     const cached = mode === 'query' ? undefined : this.#statements[mode].get(text);
     const { statement, tables } = cached ?? this.#prepare(mode, text);
+    if (mode === 'command') this.#refuseDropOfParent();
     // A number would be bound as REAL.
     const bound = values.map((value) => (Number.isSafeInteger(value) ? BigInt(Number(value)) : value));
     const checkRowids = () => {
@@ -242,6 +262,7 @@ export class Guards {
       if (isDeterministic(error)) checkRowids();
       throw error;
     }
+    if (mode === 'command') this.#refuseContentOption(text);
     checkRowids();
     return rows.map(narrowIntegers);
   }
@@ -270,18 +291,55 @@ export class Guards {
 
   #authorize(action: Action): number {
     if (this.#mode === null) return SQLITE_OK;
-    const objection = objections[this.#mode](action);
+    const objection = objections[this.#mode](action) ?? this.#rehearsalObjection(action);
     if (objection !== null) {
       this.#failure ??= new Refusal(objection);
       return SQLITE_DENY;
     }
     if (action.code === SQLITE_INSERT || action.code === SQLITE_UPDATE) this.#tables?.add(action.name);
     if (!DATA.has(action.code)) {
+      this.#changes.push(action);
       // A cached statement would keep its old columns and `tables`, except on a member that has restarted.
       this.#hasChangedSchema = true;
       for (const cache of [this.#statements.command, this.#statements.unchecked, this.#probes]) cache.clear();
     }
     return SQLITE_OK;
+  }
+
+  /** Spares triggers and views: an old one may never make its call, and the migration may replace it. */
+  #rehearsalObjection({ code, detail, isPreparing, source }: Action): string | null {
+    if (!this.isRehearsing || this.#mode !== 'command' || !isPreparing || source !== null) return null;
+    return code === SQLITE_FUNCTION && VARYING.has(String(detail)) ? varies(String(detail)) : null;
+  }
+
+  /** DROP TABLE first deletes all rows, and that cascades. */
+  #refuseDropOfParent(): void {
+    const parent = this.#changes.find(({ code }) => code === SQLITE_DROP_TABLE)?.name;
+    if (parent === undefined) return;
+    const children = `
+      SELECT t.name FROM sqlite_schema t, pragma_foreign_key_list(t.name) k
+      WHERE t.type = 'table' AND t.name != :parent AND k."table" = :parent COLLATE NOCASE ORDER BY 1`;
+    const child = this.#unguarded(() => this.#db.prepare(children).get({ parent }))?.name;
+    if (child === undefined) return;
+    throw new Refusal(
+      `${child} refers to ${parent}, so DROP TABLE could delete or change its rows. To rebuild ${parent}, ` +
+        `create ${parent}_new, and ${child}_new with REFERENCES ${parent}_new; copy both; ` +
+        `drop ${child}, then ${parent}; rename both.`,
+    );
+  }
+
+  /**
+   * If a full-text index is out of step with text that is kept elsewhere, SQLite reports corruption, which
+   * stops every member. The option has many spellings, so look at its effect: no table is created for the
+   * text, except with `contentless_unindexed`.
+   */
+  #refuseContentOption(text: string): void {
+    const table = this.#changes.find(({ code }) => code === SQLITE_CREATE_VTABLE);
+    if (table === undefined || !/^fts/i.test(String(table.detail))) return;
+    const isContent = ({ code, name }: Action) =>
+      code === SQLITE_CREATE_TABLE && name === `${table.name}_content`;
+    if (this.#changes.some(isContent) && !/contentless_u/i.test(text)) return;
+    throw new Refusal(`the full-text table ${table.name} must keep its own text. Remove the content option.`);
   }
 
   #callFunction(name: string, values: SQLOutputValue[]): SQLOutputValue {
@@ -297,32 +355,36 @@ export class Guards {
       if (DATES.includes(name)) return calculate(name, values, true);
     } catch (error) {
       if (!/non-deterministic/.test(String(error))) throw error;
-      throw new Refusal(`${name}() would read the clock or the time zone. Pass the value as an argument.`);
+      throw new Refusal(`${name}() would read the clock or the time zone. ${USE_A_VALUE}`);
     }
     throw new Refusal(varies(name));
   }
 
   /** Once a table has the largest rowid, SQLite picks the next ones at random. Null means all tables. */
   #refuseLargestRowid(table: string | null): void {
-    const probes = this.#probes.get(table) ?? this.#prepareProbes(table);
+    const probes = this.#probes.get(table) ?? this.#unguarded(() => this.#prepareProbes(table));
     if (probes.some((probe) => probe.get() !== undefined))
       throw new Refusal(`after the rowid ${LARGEST_ROWID}, the next one would be random. Use a smaller key.`);
   }
 
   #prepareProbes(table: string | null): StatementSync[] {
+    // A virtual table keeps its rows in shadow tables, whose names begin with its own.
+    const tables = this.#db.prepare(`
+      SELECT format('"%w"', name) AS quoted FROM pragma_table_list
+      WHERE type IN ('table', 'shadow') AND NOT wr
+        AND (:table IS NULL OR name = :table OR (type = 'shadow' AND instr(name, :table) = 1))`);
+    const probes = tables
+      .all({ table })
+      .map(({ quoted }) => this.#db.prepare(`SELECT 1 FROM ${quoted} WHERE _rowid_ = ${LARGEST_ROWID}`));
+    if (!this.#hasChangedSchema) this.#probes.set(table, probes);
+    return probes;
+  }
+
+  #unguarded<Result>(inspect: () => Result): Result {
     const mode = this.#mode;
     this.#mode = null;
     try {
-      // A virtual table keeps its rows in shadow tables, whose names begin with its own.
-      const tables = this.#db.prepare(`
-        SELECT format('"%w"', name) AS quoted FROM pragma_table_list
-        WHERE type IN ('table', 'shadow') AND NOT wr
-          AND (:table IS NULL OR name = :table OR (type = 'shadow' AND instr(name, :table) = 1))`);
-      const probes = tables
-        .all({ table })
-        .map(({ quoted }) => this.#db.prepare(`SELECT 1 FROM ${quoted} WHERE _rowid_ = ${LARGEST_ROWID}`));
-      if (!this.#hasChangedSchema) this.#probes.set(table, probes);
-      return probes;
+      return inspect();
     } finally {
       this.#mode = mode;
     }

@@ -7,15 +7,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { types } from 'node:util';
 import type { DiskMachine, DiskSink, RaftError } from 'raftchart/node';
 import { FileWorker, pragma, saveIdOf, sqlite, sync } from './sqlite-files.js';
-import {
-  Guards,
-  isDeterministic,
-  type Mode,
-  Refusal,
-  refuseWords,
-  type Sql,
-  type Value,
-} from './sqlite-guards.js';
+import { Guards, isDeterministic, type Mode, refuseWords, type Sql, type Value } from './sqlite-guards.js';
 
 type Procedures = Record<string, (sql: Sql, ...values: Value[]) => unknown>;
 type Request = [name: string, ...values: Value[]];
@@ -120,17 +112,30 @@ function modeOf({ unchecked, hasRunUnguarded }: Version, command?: Uint8Array): 
   return unchecked || (hasRunUnguarded && command?.at(-1) !== NEWLINE) ? 'unchecked' : 'command';
 }
 
-/** A migration that is refused stops every member, so find that out at the start, on an empty database. */
+const SYNTAX_ERROR = /: syntax error$|^incomplete input|^unrecognized token/;
+
+/** A migration that fails stops every member, so find that out at the start, on an empty database. */
 function rehearse(versions: Version[]): void {
-  for (const version of versions) if (modeOf(version) === 'command') refuseWords(version.schema);
   const db = new sqlite.DatabaseSync(':memory:');
+  let number = 0;
   try {
+    for (const version of versions) {
+      number += 1;
+      if (modeOf(version) === 'command') refuseWords(version.schema);
+    }
     const guards = new Guards(db);
     db.exec('BEGIN');
-    for (const version of versions) guards.migrate(modeOf(version), version.schema);
+    for (const [at, version] of versions.entries()) {
+      number = at + 1;
+      // The first schema meets an empty database anyway, and may have run without a rehearsal.
+      guards.isRehearsing = number > 1;
+      guards.migrate(modeOf(version), version.schema);
+    }
   } catch (error) {
-    // Any other error may be for lack of the real data.
-    if (error instanceof Refusal) throw error;
+    const { errcode, message } = Object(error);
+    // Any other error of SQLite may be for lack of the real data.
+    if (errcode === undefined || SYNTAX_ERROR.test(message))
+      throw new Error(`Definition ${number}: ${message}`, { cause: error });
   } finally {
     db.close();
   }

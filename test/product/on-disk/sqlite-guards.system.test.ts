@@ -12,9 +12,13 @@ import { DatabaseSync, decode, encode, example, first, open, run } from './opene
 const withSchema = (schema: string): Definition => ({ ...first, schema });
 
 it.each([
-  ['SELECT random()', 'Pass the value as an argument'],
-  ["SELECT date('NOW')", 'would read the clock or the time zone. Pass the value as an argument'],
+  ['SELECT random()', 'also instead of a default or trigger'],
+  ["SELECT date('NOW')", 'would read the clock or the time zone. Use a constant'],
   ['SELECT last_insert_rowid()', 'Use RETURNING'],
+  ["SELECT 'a' MATCH 'b'", "FROM table('text')"],
+  ['DROP TABLE Accounts', 'transfers refers to accounts'],
+  ['CREATE VIRTUAL TABLE v USING fts5vocab(f, row)', 'the module fts5vocab'],
+  ['CREATE VIRTUAL TABLE v USING fts4aux(f)', 'the module fts4aux'],
   ['PRAGMA foreign_keys = ON', 'foreign keys are always on'],
   ['CREATE TABLE temp.a (b)', 'a restart would lose'],
   ['SELECT * FROM raft_save', 'the word raft_save'],
@@ -37,6 +41,55 @@ it.each([
   await expect(open(directory, [first, withSchema(schema)])).rejects.toThrow('Refused');
 
   expect(readdirSync(directory).filter((name) => name.startsWith('version-'))).toEqual([]);
+});
+
+it.each([
+  'fts5(name, content = accounts)',
+  'fts5(name, c=f_content)',
+  "fts5(name, tag UNINDEXED, content='', contentless_unindexed=1)",
+  'FTS4(name, CONTENT="accounts")',
+])('the full-text table %s is refused, because it lacks its own text', async (module) => {
+  const { apply } = await open();
+  if (module.includes('f_content')) apply('run', 'CREATE TABLE f_content (name)');
+
+  expect(apply('attempt', `CREATE VIRTUAL TABLE f USING ${module}`).error).toContain('the content option');
+  expect(apply('run', 'CREATE VIRTUAL TABLE g USING fts4(content)')).toEqual({ value: [] });
+});
+
+it.each([
+  ['UPDATE accounts SET name = CURRENT_TIMESTAMP', /^Definition 2: Refused: current_timestamp/],
+  ['ALTER TABLE accounts ADD COLUM tag TEXT DEFAULT;', /^Definition 2: .*syntax error/],
+  ['DROP TABLE accounts; CREATE TABLE accounts (name PRIMARY KEY)', /^Definition 2: .*drop transfers, then/],
+])('the migration %j fails the start, although no row shows its fault', async (schema, message) => {
+  await expect(open(undefined, [first, withSchema(schema)])).rejects.toThrow(message);
+});
+
+it('a parent that is rebuilt in the advised order keeps its children', async () => {
+  const tables = (suffix: string) => `
+    CREATE TABLE parent${suffix} (id INTEGER PRIMARY KEY, up REFERENCES parent${suffix});
+    CREATE TABLE child${suffix} (id REFERENCES parent${suffix} ON DELETE CASCADE);`;
+  const rebuild = `${tables('_new')}
+    INSERT INTO parent_new SELECT * FROM parent; INSERT INTO child_new SELECT * FROM child;
+    DROP TABLE child; DROP TABLE parent;;
+    ALTER TABLE parent_new RENAME TO parent; ALTER TABLE child_new RENAME TO child; -- Voilà.`;
+  const { machine, apply, query } = await open(undefined, [tables(''), rebuild].map(withSchema));
+  apply('run', 'INSERT INTO parent VALUES (1, 1)');
+  apply('run', 'INSERT INTO child VALUES (1)');
+
+  machine.onVersion?.(2);
+
+  expect(query('SELECT * FROM child')).toEqual([{ id: 1 }]);
+  expect(apply('run', 'DROP TABLE parent').error).toContain('child refers to parent');
+});
+
+it('a rehearsal accepts a migration beside old triggers and views that read the clock', async () => {
+  const old = withSchema(`
+    CREATE TABLE a (b, c DEFAULT CURRENT_TIME CHECK (c <= CURRENT_TIME));
+    CREATE VIEW v AS SELECT random();
+    CREATE TRIGGER t AFTER UPDATE ON a WHEN NEW.b BEGIN SELECT CURRENT_TIME; END`);
+  const correction = withSchema('UPDATE a SET b = 0; ALTER TABLE a DROP c; DROP TRIGGER t; DROP VIEW v');
+
+  await expect(open(undefined, [{ ...old, unchecked: true }, correction])).resolves.toMatchObject({ id: 0 });
 });
 
 it('a query sees unsaved rows, and may use random values, the clock and reports', async () => {

@@ -19,7 +19,8 @@ export async function openNarrowLink(from: string, to: string, megabitsPerSecond
     let freeMs = 0;
     for await (const chunk of source) {
       freeMs = Math.max(freeMs, performance.now() - MAX_CREDIT_MS) + chunk.length / bytesPerMs;
-      if (freeMs > performance.now()) await pause(freeMs - performance.now());
+      const earlyMs = freeMs - performance.now();
+      if (earlyMs > 0) await pause(earlyMs);
       if (!target.write(chunk)) await once(target, 'drain');
     }
   };

@@ -339,7 +339,10 @@ export class Guards {
     const isContent = ({ code, name }: Action) =>
       code === SQLITE_CREATE_TABLE && name === `${table.name}_content`;
     if (this.#changes.some(isContent) && !/contentless_u/i.test(text)) return;
-    throw new Refusal(`the full-text table ${table.name} must keep its own text. Remove the content option.`);
+    throw new Refusal(
+      `the full-text table ${table.name} must keep its own text. Remove the content option. In its triggers, ` +
+        `replace the 'delete' command with DELETE FROM ${table.name} WHERE rowid = old.rowid.`,
+    );
   }
 
   #callFunction(name: string, values: SQLOutputValue[]): SQLOutputValue {

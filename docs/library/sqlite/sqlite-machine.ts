@@ -112,7 +112,7 @@ function modeOf({ unchecked, hasRunUnguarded }: Version, command?: Uint8Array): 
   return unchecked || (hasRunUnguarded && command?.at(-1) !== NEWLINE) ? 'unchecked' : 'command';
 }
 
-const SYNTAX_ERROR = /: syntax error$|^incomplete input|^unrecognized token/;
+const ERROR_WITH_ANY_DATA = /: syntax error$|^incomplete input|^unrecognized token|^cannot VACUUM/;
 
 /** A migration that fails stops every member, so find that out at the start, on an empty database. */
 function rehearse(versions: Version[]): void {
@@ -134,7 +134,7 @@ function rehearse(versions: Version[]): void {
   } catch (error) {
     const { errcode, message } = Object(error);
     // Any other error of SQLite may be for lack of the real data.
-    if (errcode === undefined || SYNTAX_ERROR.test(message))
+    if (errcode === undefined || ERROR_WITH_ANY_DATA.test(message))
       throw new Error(`Definition ${number}: ${message}`, { cause: error });
   } finally {
     db.close();

@@ -59,6 +59,7 @@ it.each([
 it.each([
   ['UPDATE accounts SET name = CURRENT_TIMESTAMP', /^Definition 2: Refused: current_timestamp/],
   ['ALTER TABLE accounts ADD COLUM tag TEXT DEFAULT;', /^Definition 2: .*syntax error/],
+  ['VACUUM', /^Definition 2: cannot VACUUM/],
   ['DROP TABLE accounts; CREATE TABLE accounts (name PRIMARY KEY)', /^Definition 2: .*drop transfers, then/],
 ])('the migration %j fails the start, although no row shows its fault', async (schema, message) => {
   await expect(open(undefined, [first, withSchema(schema)])).rejects.toThrow(message);

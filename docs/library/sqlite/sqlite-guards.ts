@@ -341,7 +341,7 @@ export class Guards {
     if (this.#changes.some(isContent) && !/contentless_u/i.test(text)) return;
     throw new Refusal(
       `the full-text table ${table.name} must keep its own text. Remove the content option. In its triggers, ` +
-        `replace the 'delete' command with DELETE FROM ${table.name} WHERE rowid = old.rowid.`,
+        `replace the 'delete' command with DELETE FROM ${table.name} WHERE rowid = the old row's key.`,
     );
   }
 

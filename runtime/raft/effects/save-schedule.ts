@@ -62,6 +62,7 @@ export class SaveSchedule {
 
   constructor(dependencies: SaveScheduleDependencies) {
     this.#dependencies = dependencies;
+    defined(dependencies.settings.storage.machineFiles).hasRun = true;
   }
 
   get isPinned(): boolean {

@@ -90,8 +90,8 @@ export const slowBugs: readonly KnownBug[] = [
     name: "the leader's response confirms a renewal however long its member has stalled",
     why: 'A member whose disk hangs keeps its locks for ever.',
     simulation: { mode: 'slow', check: 'hung', firstSeed: 6 },
-    path: 'runtime/raft/raft-server.ts',
-    from: '&& !this.hasStalled()',
-    to: '',
+    path: 'runtime/raft/requests/stall.ts',
+    from: 'return requests.stalledTimeouts >=',
+    to: 'return 0 >=',
   },
 ];

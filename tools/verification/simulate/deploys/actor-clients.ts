@@ -38,9 +38,11 @@ export class ActorClients {
         await actors.waitFor(id, ({ status }) => status === 'done');
     };
     return program.call('wait for the actors', async () => {
-      // Those of the old cluster go on too. Until then, they may have problems that it has stored.
+      // Those of the old cluster go on too. Until then, they may have problems that it has stored. The
+      // finished ones are being deleted, because the restore comes a day later.
       if (program.world.plan.isRestored)
-        for await (const { id } of this.#actorsOn(program).list()) this.#started.set(id, true);
+        for await (const { id, status } of this.#actorsOn(program).list())
+          if (status === 'active') this.#started.set(id, true);
       await Promise.all([...this.#started].map(finish));
     });
   }

@@ -234,7 +234,7 @@ export class SlowRun {
     const isWriting = ({ state: { currentTerm, votedFor }, disk }: Replica) =>
       currentTerm === state.currentTerm && (disk.currentTerm < currentTerm || disk.votedFor !== votedFor);
     return (
-      role === 'preCandidate' &&
+      role.startsWith('preCandidate') &&
       state.votedFor !== null &&
       replicas.some((other) => other.running && isWriting(other) && syncTicksOf(other.id) > syncTicksOf(id))
     );

@@ -143,6 +143,8 @@ export class Operator {
       HostChangeRefusedError: true,
       // An earlier attempt with an unknown outcome may have added or removed the node.
       InvalidOptionsError: request.command.endsWith('-member'),
+      // A new cluster raises its version only once all founders run, and some may start late.
+      UnsupportedVersionError: request.command === 'retire-host' && /must support\. First start /,
     };
     const ask = () => client.call(request.command, () => client.admin(request), { excuses });
     while (!isDone() && typeof (await ask()) === 'string') await client.sleep(RETRY_TICKS);

@@ -20,8 +20,9 @@ async function withBacklog(
     const done = cluster.node('n1').propose(command);
     await cluster.settle();
     await done;
+    // A server writes its own snapshot with pauses.
+    if (options.compactionLimits !== undefined) await cluster.pass(15);
   }
-  // A server writes its own snapshot with pauses.
   await cluster.advance(50);
   cluster.isLost = () => false;
   cluster.bytesPerMs = bytesPerMs;
@@ -44,14 +45,16 @@ describe('over a slow connection', () => {
   });
 
   it('a follower receives a snapshot at the speed of the connection (§7)', async () => {
-    await withBacklog(16, { compactionLimits: { maxEntries: 10, keptEntries: 1 } });
+    // The leader gives up the entries for n3 only at its second snapshot.
+    await withBacklog(16, { compactionLimits: { maxEntries: 5, keptEntries: 1 } });
 
-    expect(cluster.node('n1').status().snapshotIndex).toBeGreaterThan(9);
+    expect(cluster.node('n1').status().firstLogIndex).toBeGreaterThan(9);
     expect(await caughtUpAfterMs()).toBeLessThan(2500);
   });
 
   it('a write waits while its member receives a snapshot for more than four request timeouts', async () => {
-    await withBacklog(16, { compactionLimits: { maxEntries: 16, keptEntries: 1, pieceBytes: 1024 } });
+    await withBacklog(16, { compactionLimits: { maxEntries: 8, keptEntries: 1, pieceBytes: 1024 } });
+    expect(cluster.node('n1').status().firstLogIndex).toBeGreaterThan(14);
     // 1 MB takes 26 s.
     cluster.bytesPerMs = 40;
     await cluster.pass(100);

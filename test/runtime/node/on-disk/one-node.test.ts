@@ -146,7 +146,8 @@ it('a migration that fails is reported with its version, not as a command', asyn
 });
 
 it('a slow migration causes a save, so that no start repeats it', async () => {
-  const onVersion = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+  // The clock of the tests may count it as only 20 ms, and a save is due after 16.
+  const onVersion = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000);
   const stateMachine = onDisk(Object.assign(new SavedCounter(), { onVersion }), { maxUnsavedBytes: 2 ** 23 });
 
   await using node = await openNode({

@@ -27,7 +27,7 @@ export const writeManifest = (path: string, content: object): void =>
 export const ownManifest = readManifest(join(repository, 'package.json'));
 
 /** The manual, and the files and folders that it links to. Both packages ship them at these paths. */
-export const manualFiles = ownManifest.files.filter((path) => !/^!?dist\//.test(path));
+export const manualFiles = ownManifest.files.filter((path) => !/^(!|dist\/)/.test(path));
 
 /** The versions with which this repository is tested. */
 export function versionsOf(names: readonly string[]): Versions {

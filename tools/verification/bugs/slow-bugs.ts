@@ -64,7 +64,7 @@ export const slowBugs: readonly KnownBug[] = [
     id: 'window-ignores-the-link',
     name: 'each window has 4 MiB in flight',
     why: 'On a narrow link, the renewal of a lock waits behind the windows of all writers.',
-    simulation: { mode: 'slow', check: 'lock', firstSeed: 23 },
+    simulation: { mode: 'slow', check: 'lock', firstSeed: 44 },
     ...FIXED_WINDOW,
   },
   {

@@ -16,7 +16,7 @@ interface ServerAtWork {
   readonly disk: { readonly isFull: boolean };
 }
 
-/** A server that has work, and yet makes no progress, is stuck, as on a hung disk. Null if it has stopped. */
+/** The short limit is for a server with work to do, as on a hung disk. `running` is null after a stop. */
 export function hasStalled(
   running: ServerAtWork | null,
   requests: { readonly stalledTimeouts: number },

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { copyLockTemplate } from '../../../../tools/build/packages/templates.ts';
 import { repository } from '../../../../tools/build/repository.ts';
 import { nativeCompiler } from '../../../../tools/generate/native-compiler.ts';
 import { linkPackage } from '../../../product/packaging/packed-package.ts';
@@ -19,8 +20,9 @@ it.each(['xstate-oldest', 'xstate-newest'])(
     linkPackage(cwd, 'xstate', version);
     for (const name of ['vitest', '@types/node']) linkPackage(cwd, name);
     // Copies, because Node would resolve the imports of a link in the repository.
-    for (const folder of ['tools/kit/generator/templates', 'tools/lib/seeded-random.ts', lock, tests])
+    for (const folder of ['tools/kit/generator/templates', 'tools/lib/seeded-random.ts', tests])
       cpSync(join(repository, folder), join(cwd, folder), { recursive: true });
+    copyLockTemplate(join(cwd, lock));
     const test = {
       include: [`${tests}/*.test.ts`],
       exclude: ['**/*.system.*'],

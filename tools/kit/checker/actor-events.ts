@@ -81,7 +81,7 @@ export class ActorEvents {
     if (local.status !== 'active') return [];
     const events: TreeEvent[] = [...this.#offeredTo(this.#root, local)];
     const parents = new Map<string, Parent>([['', { machine: this.#root, state: local, isCaught: false }]]);
-    for (const child of local.children.filter(({ status }) => status === 'active')) {
+    for (const child of local.children.filter(({ status, neverRuns }) => status === 'active' && !neverRuns)) {
       const parent = parents.get(child.parent) as Parent;
       const $child = child.address;
       if (child.kind === 'machine') {

@@ -50,6 +50,8 @@ export interface ChildState extends SnapshotData {
   readonly src: string | number;
   readonly systemId: string | null;
   readonly syncSnapshot: boolean;
+  /** Set if it or an ancestor was stopped before its start. XState then leaves its status 'active'. */
+  readonly neverRuns?: true;
 }
 
 /** Immutable. */

@@ -42,8 +42,8 @@ export type LiveActor = AnyActorRef & {
   _processingStatus: number;
 };
 
-/** XState's `ProcessingStatus.Stopped`. */
-const stopped = 2;
+/** XState's `ProcessingStatus`. */
+const [running, stopped] = [1, 2];
 
 interface Member {
   readonly kind: LogicKind;
@@ -120,16 +120,20 @@ export class ActorTree {
     this.#isRestoring = true;
     const root = this.#create(this.#machine, { id: this.#machine.id, parent: this.#environment });
     this.#restored.set('', root);
-    for (const { address, parent: above, id, src, systemId, syncSnapshot, status } of state.children) {
+    for (const child of state.children) {
+      const { address, parent: above, id, src, systemId, syncSnapshot, status, neverRuns } = child;
       const parent = this.at(above);
       const logic = logicOf(parent.logic as AnyStateMachine, src) as AnyActorLogic;
-      const registered = status === 'active' && systemId !== null ? { systemId } : {};
+      const registered = status === 'active' && !neverRuns && systemId !== null ? { systemId } : {};
       const options = { id, parent, src: typeof src === 'string' ? src : logic, syncSnapshot, ...registered };
       this.#restored.set(address, this.#create(logic, options));
     }
     // Contexts may refer to any actor of the tree, so they are filled in after all have been created.
     this.#fill('', state, state);
-    for (const child of state.children) this.#fill(child.address, child, state);
+    for (const child of state.children) {
+      this.#fill(child.address, child, state);
+      if (child.neverRuns) this.at(child.address)._processingStatus = stopped;
+    }
     this.timers.restore(state.timers, (address) => this.at(address));
     this.#isRestoring = false;
     return this;
@@ -169,6 +173,8 @@ export class ActorTree {
         systemId: child.options.systemId ?? null,
         syncSnapshot: child._syncSnapshot === true,
         ...dataOf(child, data),
+        ...(child._snapshot.status === 'active' &&
+          child._processingStatus !== running && { neverRuns: true }),
       };
     });
     const { timers, started } = this.timers.capture(addresses, data);

@@ -190,3 +190,22 @@ it('a spawned child receives external events, such as those of its callback, and
 
   expect(verdictOf(given)).toMatch(/^UNSAFE/);
 });
+
+it('a child that was stopped before its start handles no events, although its status stays active', () => {
+  const helper = ({ context }: { context: { helper?: AnyActorRef } }) => context.helper as AnyActorRef;
+  const machine = createMachine({
+    context: {} as { helper?: AnyActorRef },
+    initial: 'waiting',
+    states: { waiting: { on: { Began: 'began' } }, began: {} },
+    on: {
+      Hire: { actions: [assign({ helper: ({ spawn }) => spawn(worker) }), stopChild(helper)] },
+      Go: { actions: sendTo(helper, { type: 'Work' }) },
+    },
+  });
+  const runner = new ActorRunner('one', machine);
+  const hired = runner.step(runner.start({}).after, { type: 'Hire' }).after;
+
+  const { after } = runner.step(hired, { type: 'Go' });
+
+  expect([after.value, after.children[0]?.status]).toEqual(['waiting', 'active']);
+});

@@ -7,7 +7,7 @@ import { snapshotOf } from './actor-tree.ts';
 import { exactForm } from './exact-form.ts';
 import type { MissingFields } from './missing-fields.ts';
 import { analysisOf, externalEventsIn } from './outside-events.ts';
-import { sourceOfKey, sourceOfValue } from './plain-data.ts';
+import { fromData, sourceOfKey, sourceOfValue } from './plain-data.ts';
 import { inputAfterCrash, inputOf, type System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
 import { textOfValue } from './value-text.ts';
@@ -101,6 +101,7 @@ export class SystemBehaviour implements Behaviour {
       case 'start':
         return started(runner, before.restart?.input ?? inputOf(this.#given, before.actor));
       case 'crash':
+        refuseActorsOnDisk(this.#given, before);
         return this.#crash(runner, inputAfterCrash(this.#given, before.actor, before.context));
       case 'stop':
         return silentStepTo({ ...before, status: 'stopped', timers: [] });
@@ -136,6 +137,18 @@ export class SystemBehaviour implements Behaviour {
         : adviceFor(String(to), names),
     );
   }
+}
+
+/** No disk can store a running actor, so a restart with one would be a run that no program has. */
+function refuseActorsOnDisk({ disk }: System, { actor, context }: ActorState): void {
+  for (const field of (disk?.[actor] ?? []).map(String))
+    fromData(context[field], () => {
+      throw new SystemMistake(
+        `\`disk\` names the field '${field}' of '${actor}', which holds a reference to an actor. ` +
+          'Children do not survive a crash.',
+        'Store the data of the child in `disk` instead, and spawn it again from the input.',
+      );
+    });
 }
 
 function started(runner: ActorRunner, input: object): ActorStep {

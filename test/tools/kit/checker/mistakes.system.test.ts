@@ -150,6 +150,18 @@ it('an actor starts with its input, and after a crash with its disk, too', () =>
   expect(exploreSystem(given, { maxStates: 100 })).toMatchObject({ verdict: 'safe' });
 });
 
+it('a reference to an actor cannot be on disk', () => {
+  const worker = createMachine({});
+  const machine = createMachine({
+    context: ({ spawn }) => ({ jobs: [{ worker: spawn(worker) }] }),
+    on: { Go: {} },
+  });
+
+  expect(explored(machine, { crashes: 1, disk: { one: ['jobs'] } })).toThrow(
+    "`disk` names the field 'jobs' of 'one', which holds a reference to an actor.",
+  );
+});
+
 interface Counted {
   readonly name: string;
   readonly count: number;

@@ -50,7 +50,7 @@ export function writeModule(chart: ProjectChart, { loaded, previous, link }: Mod
     `export type ${type}State = ${type};`,
     '',
     `export const ${name}: $kit.Chart<${type}, ${type}Event | ${type}Result, ${type}Emitted, ${type}Input> =`,
-    `  $kit.chartOf($machine${isFactory ? '()' : ''}${isParallel ? ', { isParallel: true }' : ''});`,
+    `  $kit.chartOf($machine${isParallel ? ', { isParallel: true }' : ''});`,
     tagTable(machine.root, name, isParallel),
   ];
   return `${lines.flat().join('\n')}\n`;

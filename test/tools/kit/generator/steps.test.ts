@@ -105,3 +105,16 @@ it('gives a chart the same `self` in each step of an actor', () => {
 
   expect(seen.size).toBe(1);
 });
+
+it('starts each state of a factory with its own machine, and steps it with that one', () => {
+  let orders = 0;
+  const order = chartOf(() => {
+    const key = ++orders;
+    return createMachine({ on: { Buy: { actions: emit({ type: 'Charge', key }) } } });
+  });
+  const states = [1, 2].map(() => recordedStep((effects) => order.start(undefined, effects)).state);
+
+  const steps = states.map((state) => recordedStep((effects) => order.step(state, { type: 'Buy' }, effects)));
+
+  expect(steps.map(({ calls }) => calls)).toEqual([1, 2].map((key) => [['emit', { type: 'Charge', key }]]));
+});

@@ -67,37 +67,62 @@ export interface Receiver {
 export type Loose<Event, Name = string> = EventObject extends Event ? Named<Name> : Event;
 type Named<Name> = Name extends string ? AnyEventObject & { type: Name } : never;
 
+interface TimedDefinition extends Definition {
+  readonly timers: Timers;
+  readonly delays: Readonly<Record<string, number>>;
+}
+
+/** `given` is a machine, or a function that creates one for each actor. */
 export function chartOf<State extends AnyState, Event, Emitted, Input>(
   given: unknown,
   { isParallel = false } = {},
 ): Chart<State, Event, Emitted, Input> {
-  const machine = given as AnyStateMachine;
-  const definition = { machine, isParallel };
-  const timers = timersOf(machine);
-  const fixed = [...timers.values()].flatMap(({ name, ms }) => (ms === undefined ? [] : [[name, ms]]));
-  const finish = (snapshot: AnyMachineSnapshot) => {
+  const isFactory = typeof given === 'function';
+  const create = (): TimedDefinition => {
+    const machine: AnyStateMachine = isFactory ? given() : given;
+    const timers = timersOf(machine);
+    const fixed = [...timers.values()].flatMap(({ name, ms }) => (ms === undefined ? [] : [[name, ms]]));
+    // XState does not read these, so a change must not seem to work.
+    return { machine, isParallel, timers, delays: Object.freeze(Object.fromEntries(fixed)) };
+  };
+  let created: TimedDefinition | undefined;
+  /** Also for the states whose own machine is unknown, because they were stored or copied. */
+  const shared = () => (created ??= create());
+  const define = isFactory ? create : shared;
+  const definitions = new WeakMap<State, TimedDefinition>();
+  const finish = (definition: TimedDefinition, snapshot: AnyMachineSnapshot) => {
     if (snapshot.status === 'error') throw snapshot.error;
-    return resumableStateOf(definition, snapshot) as State;
+    const state = resumableStateOf(definition, snapshot) as State;
+    definitions.set(state, definition);
+    return state;
   };
   const chart: Chart<State, Event, Emitted, Input> = {
-    // XState does not read these, so a change must not seem to work.
-    delays: Object.freeze(Object.fromEntries(fixed)),
+    get delays() {
+      return shared().delays;
+    },
     isParallel,
-    isDone: (state) => snapshotOf(definition, state).status === 'done',
-    start: (input, effects) => finish(machine.getInitialSnapshot(scopeOf(machine, timers, effects), input)),
+    isDone: (state) => snapshotOf(definitions.get(state) ?? shared(), state).status === 'done',
+    start(input, effects) {
+      const definition = define();
+      const { machine, timers } = definition;
+      return finish(definition, machine.getInitialSnapshot(scopeOf(machine, timers, effects), input));
+    },
     step(state, eventOrTimer, effects) {
+      const definition = definitions.get(state) ?? shared();
+      const { machine, timers } = definition;
       const snapshot = snapshotOf(definition, state);
       const event =
         typeof eventOrTimer === 'string' ? timeoutOf(eventOrTimer, timers, snapshot) : eventOrTimer;
       if (snapshot.status !== 'active' || event === undefined) return state;
       // XState's pure `transition()` would run the initial `context` and entry assignments again.
-      return finish(machine.transition(snapshot, event, scopeOf(machine, timers, effects)));
+      return finish(definition, machine.transition(snapshot, event, scopeOf(machine, timers, effects)));
     },
   };
   // A copy does not get this property: `createActor` would ignore whatever the copy has replaced.
-  return Object.freeze(Object.defineProperty(chart, 'definition', { value: definition }));
+  return Object.freeze(Object.defineProperty(chart, 'definition', { get: define }));
 }
 
+/** The machine for a new actor. */
 export function definitionOf(chart: object): Definition {
   if ('definition' in chart) return chart.definition as Definition;
   throw new TypeError(

@@ -1,6 +1,7 @@
 /** The generated actor: queue, timers, storage and invoked work. */
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import * as xstate from 'xstate';
 import { assign, createMachine, emit, sendTo, spawnChild, stopChild } from 'xstate';
 import { createActor, type Port } from '../../../../tools/kit/generator/templates/actor.ts';
 import { chartOf } from '../../../../tools/kit/generator/templates/raftchart/chart.ts';
@@ -178,24 +179,34 @@ describe('while a context is being saved, work', () => {
     return { actor, ports, end };
   }
 
-  it('does not start after the actor has stopped', async () => {
-    const { actor, ports } = savingBell();
+  it('still starts if the actor stops, and is then ended', async () => {
+    const { actor, ports, end } = savingBell();
 
     actor.stop();
     await vi.runAllTimersAsync();
 
-    expect(ports).toEqual([]);
+    expect([ports.length, end.mock.calls.length]).toEqual([1, 1]);
   });
 
-  it('whose state was left sends no events, and is ended by stop', async () => {
+  it('whose state was left sends no events, and is ended after the save', async () => {
     const { actor, ports, end } = savingBell();
     await vi.runAllTimersAsync();
     actor.send({ type: 'Pressed' });
 
     ports[0]?.send({ type: 'Pressed' });
+    const early = end.mock.calls.length;
+    await vi.runAllTimersAsync();
+
+    expect([actor.getSnapshot()?.context.rings, early, end.mock.calls.length]).toEqual([1, 0, 1]);
+  });
+
+  it('is ended before stop returns, once all is saved', async () => {
+    const { actor, end } = savingBell();
+    await vi.runAllTimersAsync();
+
     actor.stop();
 
-    expect([actor.getSnapshot()?.context.rings, end.mock.calls.length]).toEqual([1, 1]);
+    expect(end).toHaveBeenCalledTimes(1);
   });
 });
 
@@ -267,4 +278,97 @@ it('ends the actor of a plain function with its promise, so that it can be freed
   await vi.runAllTimersAsync();
 
   expect(found).toEqual([undefined]);
+});
+
+it('gives each actor of a factory its own machine', () => {
+  let orders = 0;
+  const chart = chartOf<{ value: string; context: { key: number } }, never, never, undefined>(() =>
+    createMachine({ context: { key: ++orders } }),
+  );
+  const actors = [createActor(chart), createActor(chart)];
+
+  for (const actor of actors) actor.start();
+
+  expect(actors.map((actor) => actor.getSnapshot()?.context.key)).toEqual([1, 2]);
+});
+
+it('does not let a child that was stored as JSON replace the new one', () => {
+  const machine = createMachine({
+    context: ({ input, spawn }) => ({ jobs: 0, worker: spawn(createMachine({})), ...(input as object) }),
+  });
+  const stored = JSON.stringify({ ...xstate.createActor(machine).getSnapshot().context, jobs: 3 });
+  const actor = createActor(chartOf(machine), { input: JSON.parse(stored) });
+
+  actor.start();
+
+  expect(actor.getSnapshot()?.context).toMatchObject({ jobs: 3, worker: expect.any(xstate.Actor) });
+});
+
+describe('with save', () => {
+  /** Returns the contexts that were saved. */
+  async function savedBy(machine: unknown): Promise<object[]> {
+    const saved: object[] = [];
+    createActor(chartOf(machine), { save: async (context) => saved.push(context) }).start();
+    await vi.runAllTimersAsync();
+    return saved;
+  }
+  const note = assign<{ seen: string[] }, xstate.AnyEventObject, undefined, never, never>({
+    seen: ({ context, event }) => [...context.seen, event.type],
+  }) as never;
+  const noting = (config: object) =>
+    createMachine({ context: { seen: [] }, on: { '*': { actions: note } }, ...config });
+
+  it('the response of an actor of plain XState is a step, and is saved', async () => {
+    const respond = sendTo(({ event }) => (event as xstate.AnyEventObject).replyTo, { type: 'Pong' });
+    const peer = xstate.createActor(createMachine({ on: { Ping: { actions: respond } } })).start();
+    const entry = sendTo(peer, ({ self }) => ({ type: 'Ping', replyTo: self }));
+
+    expect(await savedBy(noting({ entry }))).toEqual([{ seen: [] }, { seen: ['Pong'] }]);
+  });
+
+  it('work that throws at its start reports that to the chart', async () => {
+    const src = xstate.fromCallback(() => {
+      throw new Error('The line is dead.');
+    });
+
+    const saved = await savedBy(noting({ invoke: { id: 'line', src } }));
+
+    expect(saved.at(-1)).toEqual({ seen: ['xstate.error.actor.line'] });
+  });
+
+  it('an observable that gives a value while it starts is unsubscribed', async () => {
+    const unsubscribe = vi.fn();
+    const subscribe = ({ next }: { next(value: number): void }) => {
+      next(1);
+      return { unsubscribe };
+    };
+    const invoke = { src: xstate.fromObservable(() => ({ subscribe }) as never) };
+
+    await savedBy(createMachine({ initial: 'on', states: { on: { invoke, after: { 5: 'off' } }, off: {} } }));
+
+    expect(unsubscribe).toHaveBeenCalledTimes(1);
+  });
+
+  it('the events that a child emits wait, too', async () => {
+    const heard = vi.fn();
+    const child = createMachine({ entry: emit({ type: 'Hello' }) });
+    const machine = createMachine({ context: ({ spawn }) => spawn(child).on('Hello', heard) });
+    const actor = createActor(chartOf(machine), { save: async () => {} });
+
+    actor.start();
+    const early = heard.mock.calls.length;
+    await vi.runAllTimersAsync();
+
+    expect([early, heard.mock.calls.length]).toEqual([0, 1]);
+  });
+
+  it('events from before the start follow the whole first step', async () => {
+    const src = createMachine({ entry: xstate.sendParent({ type: 'Ready' }) });
+    const actor = createActor(chartOf(noting({ invoke: { src } })), { save: async () => {} });
+
+    actor.send({ type: 'Early' });
+    actor.start();
+
+    expect(actor.getSnapshot()?.context).toEqual({ seen: ['Ready', 'Early'] });
+  });
 });

@@ -76,7 +76,7 @@ function childrenOf(observer: Observer) {
       waiting: {
         entry: sendTo(peer, message),
         after: { 2: { actions: sendTo(peer, message) }, 6: 'done' },
-        on: { Message: { target: 'done', actions: ({ event }) => observer.received(event.stamp) } },
+        on: { Message: { target: 'done', actions: sendTo(peer, ({ event }: Any) => event) } },
       },
       done: { type: 'final' },
     },

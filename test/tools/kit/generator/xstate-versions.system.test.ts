@@ -12,6 +12,7 @@ import { newDirectory } from '../../../setup/new-directory.ts';
 
 const lock = 'tools/kit/templates/lock';
 const tests = 'test/tools/kit/generator';
+const sources = ['tools/kit/generator/templates', 'tools/kit/checker', 'tools/lib', 'runtime/base'];
 
 it.each(['xstate-oldest', 'xstate-newest'])(
   'generated code passes its tests and type check with %s',
@@ -20,7 +21,7 @@ it.each(['xstate-oldest', 'xstate-newest'])(
     linkPackage(cwd, 'xstate', version);
     for (const name of ['vitest', '@types/node']) linkPackage(cwd, name);
     // Copies, because Node would resolve the imports of a link in the repository.
-    for (const folder of ['tools/kit/generator/templates', 'tools/lib/seeded-random.ts', tests])
+    for (const folder of [...sources, tests])
       cpSync(join(repository, folder), join(cwd, folder), { recursive: true });
     copyLockTemplate(join(cwd, lock));
     const test = {

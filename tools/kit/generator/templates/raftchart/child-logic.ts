@@ -36,7 +36,7 @@ export function withActors(machine: AnyStateMachine, given: Actors = {}): AnySta
 }
 
 /** The event by which a plain function's actor learns that its promise has settled. */
-const SETTLED = 'raftchart.settled';
+export const SETTLED = 'raftchart.settled';
 
 /** Only its result tells whether a plain function is a promise, so each runs as a callback that can end. */
 function logicOf(work: Actors[string]): AnyActorLogic {

@@ -1,0 +1,164 @@
+/**
+ * The `save` option of `createActor`. As in the model checker, a step is one event, and all that the machines
+ * of the actor then send each other. They run at once. Only what leaves them waits until the step is saved.
+ */
+
+import type { AnyActorLogic, AnyActorRef, AnyActorScope, EventObject, Snapshot } from 'xstate';
+import { SETTLED } from './child-logic.ts';
+
+/** The members of XState's `Actor` that its types hide. */
+export type LiveActor = AnyActorRef & {
+  logic: AnyActorLogic;
+  /** Every event reaches an actor through this, also one from another system of XState. */
+  _send(event: EventObject): void;
+  _stop(): void;
+};
+
+interface Step {
+  /** Undefined if the step has not reached the root machine, so that there is nothing to save. */
+  context?: object;
+  hasThrown?: boolean;
+  readonly effects: { readonly run: () => void; readonly isCleanup: boolean }[];
+}
+
+export class SavedSteps {
+  readonly #save: (context: never) => unknown;
+  readonly #stopActor: () => void;
+  #current: Step | undefined;
+  /** The number of steps whose effects have not all run, and the end of their queue. */
+  #waiting = 0;
+  #queue = Promise.resolve();
+  #hasFailed = false;
+
+  constructor(save: (context: never) => unknown, stopActor: () => void) {
+    this.#save = save;
+    this.#stopActor = stopActor;
+  }
+
+  get isInStep(): boolean {
+    return this.#current !== undefined;
+  }
+
+  /** Runs the code as a step, or as part of the one in progress. */
+  run(code: (step: Step) => void): void {
+    if (this.#current !== undefined) return code(this.#current);
+    const step: Step = { effects: [] };
+    this.#current = step;
+    try {
+      code(step);
+    } finally {
+      this.#current = undefined;
+    }
+    if (step.context === undefined && step.effects.length === 0) return;
+    this.#waiting += 1;
+    // This lets `stop()` end the children before it returns, as a program that is about to exit needs.
+    if (step.context === undefined && this.#waiting === 1) void this.#release(step);
+    else this.#queue = this.#queue.then(() => this.#release(step));
+  }
+
+  /**
+   * Runs an effect once all steps so far are saved. Otherwise it could reveal a state that a crash loses. A
+   * cleanup also runs if its step is lost.
+   */
+  hold(run: () => void, { isCleanup = false } = {}): void {
+    this.run(({ effects }) => effects.push({ run, isCleanup }));
+  }
+
+  async #release({ context, hasThrown = false, effects }: Step): Promise<void> {
+    // A step that has thrown has ended halfway, so it is lost, as in a crash.
+    const isLost = () => hasThrown || this.#hasFailed;
+    try {
+      if (context !== undefined && !isLost()) await this.#save(context as never);
+    } catch (error) {
+      this.#fail(error);
+    }
+    for (const { run, isCleanup } of effects)
+      try {
+        if (isCleanup || !isLost()) run();
+      } catch (error) {
+        this.#fail(error);
+      }
+    this.#waiting -= 1;
+  }
+
+  #fail(error: unknown): void {
+    this.#hasFailed = true;
+    this.#stopActor();
+    void Promise.reject(error);
+  }
+
+  /** Must be called for each actor of the tree before it starts. */
+  adopt(actor: LiveActor): void {
+    const [send, on] = [actor._send.bind(actor), actor.on.bind(actor)];
+    actor._send = (event) => this.run(() => send(event));
+    actor.on = (type, listen) => on(type, (event) => this.hold(() => listen(event)));
+  }
+}
+
+/** True for a machine, and for the logic of `fromTransition`. The model checker runs only these. */
+export const isPure = (logic: AnyActorLogic) =>
+  'root' in logic || (logic.start === undefined && typeof logic.config === 'function');
+
+/** The event by which the machines learn of the next snapshot of work. */
+const CHANGED = 'raftchart.changed';
+
+/** True for the events by which XState tells a promise or an observable of its own outcome. */
+const isOutcome = ({ type }: EventObject) => /^xstate\.(promise|observable)\./.test(type) || type === SETTLED;
+
+/**
+ * Splits a promise, a callback or an observable in two. For the machines, it starts and stops at once. Its
+ * code gets the same calls in the same order, but each only after its step is saved.
+ */
+export function holdWork(actor: LiveActor, steps: SavedSteps): void {
+  const { logic } = actor;
+  const [send, shown] = [actor._send.bind(actor), actor.getSnapshot.bind(actor)];
+  const calls: ((snapshot: Snapshot<unknown>) => Snapshot<unknown>)[] = [];
+  let scope: AnyActorScope;
+  /** The snapshot that the code has reached. Undefined if the step of its start was not saved. */
+  let actual: Snapshot<unknown> | undefined;
+  let isResponding = false;
+
+  // The calls take turns, as in a mailbox, because an observable may give values while it starts.
+  const call = (run: (typeof calls)[number]) => {
+    if (calls.push(run) > 1) return;
+    for (; calls[0] !== undefined; calls.shift()) {
+      const before = actual;
+      if (before?.status !== 'active') continue;
+      try {
+        actual = calls[0](before);
+      } catch (error) {
+        actual = { ...before, status: 'error', error };
+      }
+      if (actual !== before && shown().status === 'active') send({ type: CHANGED, actual } as EventObject);
+    }
+  };
+  const deliver = (event: EventObject) => {
+    const wasActive = actual?.status === 'active';
+    isResponding = true;
+    call((snapshot) => logic.transition(snapshot, event, scope));
+    isResponding = false;
+    // As in XState, the parent learns that a cleanup has thrown, although it has stopped the child.
+    if (event.type === 'xstate.stop' && wasActive && actual?.status === 'error')
+      actor._parent?.send({ type: `xstate.error.actor.${actor.id}`, error: actual.error, actorId: actor.id });
+  };
+
+  // A stopped callback cannot send. As in XState, it must still be able to respond to an exit action.
+  actor.getSnapshot = () => (isResponding && !steps.isInStep ? actual : shown());
+  actor._send = (event) =>
+    isOutcome(event) ? call((snapshot) => logic.transition(snapshot, event, scope)) : send(event);
+  actor.logic = Object.assign(Object.create(logic), {
+    start(snapshot, given) {
+      scope = given;
+      steps.hold(() => {
+        actual = snapshot;
+        call(() => logic.start?.(snapshot, scope) ?? snapshot);
+      });
+    },
+    transition(snapshot, event) {
+      if (event.type === CHANGED) return event.actual;
+      const isCleanup = event.type === 'xstate.stop';
+      steps.hold(() => deliver(event), { isCleanup });
+      return isCleanup ? { ...snapshot, status: 'stopped' } : snapshot;
+    },
+  } satisfies Partial<AnyActorLogic>);
+}

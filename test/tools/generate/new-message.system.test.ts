@@ -9,7 +9,9 @@ import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { MESSAGE_LAYOUTS, type MessageLayout } from '../../../generated/messages/peer-codec.ts';
 import type { PeerMessage } from '../../../generated/vocabulary.ts';
 import { repository } from '../../../tools/build/repository.ts';
+import { checkMessageFields } from '../../../tools/generate/check/check-names.ts';
 import { emitters } from '../../../tools/generate/emitters.ts';
+import { Refusals } from '../../../tools/generate/refusal.ts';
 import { run } from '../../../tools/generate/update-generated.ts';
 import { sampleMessages } from '../../../tools/lib/chart/sample-messages.ts';
 import { SpecFixture } from './spec-fixture.ts';
@@ -102,4 +104,17 @@ it('the new message is neither sent nor accepted before its version', async () =
   expect(latest?.decode(bytes)).toEqual(message);
   expect(older?.encode(message)).toHaveLength(0);
   expect(older?.decode(bytes)).toMatchObject({ reason: 'unknownType' });
+});
+
+it('a message without a term is refused at its declaration, not in the rules that read it', () => {
+  const text = readFileSync(join(repository, 'spec/messages.ts'), 'utf8');
+  const edited = text.replace(/(interface TimeoutNowRequest [^}]*?)  readonly term: Term;\n/, '$1');
+  const line = text.slice(0, text.indexOf('interface TimeoutNowRequest')).split('\n').length;
+  const refusals = new Refusals();
+
+  checkMessageFields(new Map([['spec/messages.ts', edited]]), refusals);
+
+  expect(refusals.all).toMatchObject([
+    { location: `spec/messages.ts:${line}`, fix: 'Add `readonly term: Term;`.' },
+  ]);
 });

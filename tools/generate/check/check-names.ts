@@ -122,3 +122,17 @@ export function checkEventTypes(sources: Sources, refusals: Refusals): void {
     }
   }
 }
+
+/** The rules read `from` and `term` of any message, so TypeScript reports a missing one only in the rules. */
+export function checkMessageFields(sources: Sources, refusals: Refusals): void {
+  const path = 'spec/messages.ts';
+  const text = sources.get(path) ?? '';
+  const members = /^export type ServerMessage =([^;]*)/m.exec(text)?.[1]?.match(/\w+/g) ?? ([] as string[]);
+  for (const { 1: name = '', 2: body = '', index } of text.matchAll(/interface (\w+) \{([\s\S]*?)^\}/gm))
+    for (const [field, type] of Object.entries({ from: 'NodeId', term: 'Term' })) {
+      if (!members.includes(name) || new RegExp(`\\b${field}\\s*:`).test(body)) continue;
+      const { location, column } = positionAt(path, text, index + 'interface '.length);
+      const problem = `${name} has no field '${field}', which every ServerMessage needs.`;
+      refusals.add(location, problem, `Add \`readonly ${field}: ${type};\`.`, { column, rank: 'cause' });
+    }
+}

@@ -3,7 +3,7 @@
  * error is reported without its follow-up errors.
  */
 
-import { checkEventTypes } from '../check/check-names.ts';
+import { checkEventTypes, checkMessageFields } from '../check/check-names.ts';
 import { type Emitter, generate } from '../generate.ts';
 import type { GeneratedFile } from '../printer.ts';
 import { ChartRefused, type Refusal, Refusals } from '../refusal.ts';
@@ -75,6 +75,7 @@ function sourceRefusals(sources: Sources, errors: readonly TypeProblem[]): reado
   for (const { location, column, problem, fix } of impureCode(sources))
     refusals.add(location, problem, fix, { column });
   checkEventTypes(sources, refusals);
+  checkMessageFields(sources, refusals);
   refuseTypeErrors(errors.filter(isNameError), refusals);
   return refusals.refused?.refusals ?? [];
 }

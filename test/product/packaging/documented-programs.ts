@@ -29,6 +29,8 @@ export function compilePrograms(
   linkPackage(folder, '@types/node', types);
   for (const name of ['@statelyai/inspect', 'xstate', 'zod']) linkPackage(folder, name);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  // Most projects have one, and tsc refuses files on its command line beside it, unless told to ignore it.
+  writeFileSync(join(folder, 'tsconfig.json'), '{}');
   for (const { path, text } of programs) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);

@@ -336,6 +336,24 @@ describe('with save', () => {
     expect(saved.at(-1)).toEqual({ seen: ['xstate.error.actor.line'] });
   });
 
+  it('what work sends or throws at once arrives, although the chart has left it meanwhile', async () => {
+    const src = xstate.fromCallback(({ sendBack, receive }) => {
+      for (const type of ['Opened', 'Job']) sendBack({ type });
+      receive(() => {
+        throw new Error('The line is dead.');
+      });
+    });
+    const open = {
+      invoke: { id: 'line', src },
+      exit: sendTo('line', { type: 'Flush' }),
+      on: { Opened: 'left' },
+    };
+
+    const saved = await savedBy(noting({ initial: 'open', states: { open, left: {} } }));
+
+    expect(saved.at(-1)).toEqual({ seen: ['Job', 'xstate.error.actor.line'] });
+  });
+
   it('an observable that gives a value while it starts is unsubscribed', async () => {
     const unsubscribe = vi.fn();
     const subscribe = ({ next }: { next(value: number): void }) => {

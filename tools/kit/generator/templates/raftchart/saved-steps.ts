@@ -70,19 +70,19 @@ export class SavedSteps {
     try {
       if (context !== undefined && !isLost()) await this.#save(context as never);
     } catch (error) {
-      this.#fail(error);
+      this.#hasFailed = true;
+      this.#stopWith(error);
     }
     for (const { run, isCleanup } of effects)
       try {
         if (isCleanup || !isLost()) run();
       } catch (error) {
-        this.#fail(error);
+        this.#stopWith(error);
       }
     this.#waiting -= 1;
   }
 
-  #fail(error: unknown): void {
-    this.#hasFailed = true;
+  #stopWith(error: unknown): void {
     this.#stopActor();
     void Promise.reject(error);
   }
@@ -105,6 +105,9 @@ const CHANGED = 'raftchart.changed';
 /** True for the events by which XState tells a promise or an observable of its own outcome. */
 const isOutcome = ({ type }: EventObject) => /^xstate\.(promise|observable)\./.test(type) || type === SETTLED;
 
+/** Runs code of the work, and returns its next snapshot. */
+type Call = (snapshot: Snapshot<unknown>) => Snapshot<unknown>;
+
 /**
  * Splits a promise, a callback or an observable in two. For the machines, it starts and stops at once. Its
  * code gets the same calls in the same order, but each only after its step is saved.
@@ -112,40 +115,33 @@ const isOutcome = ({ type }: EventObject) => /^xstate\.(promise|observable)\./.t
 export function holdWork(actor: LiveActor, steps: SavedSteps): void {
   const { logic } = actor;
   const [send, shown] = [actor._send.bind(actor), actor.getSnapshot.bind(actor)];
-  const calls: ((snapshot: Snapshot<unknown>) => Snapshot<unknown>)[] = [];
+  const calls: Call[] = [];
   let scope: AnyActorScope;
   /** The snapshot that the code has reached. Undefined if the step of its start was not saved. */
   let actual: Snapshot<unknown> | undefined;
-  let isResponding = false;
 
-  // The calls take turns, as in a mailbox, because an observable may give values while it starts.
-  const call = (run: (typeof calls)[number]) => {
-    if (calls.push(run) > 1) return;
-    for (; calls[0] !== undefined; calls.shift()) {
-      const before = actual;
-      if (before?.status !== 'active') continue;
-      try {
-        actual = calls[0](before);
-      } catch (error) {
-        actual = { ...before, status: 'error', error };
-      }
-      if (actual !== before && shown().status === 'active') send({ type: CHANGED, actual } as EventObject);
+  const run = (code: Call, before: Snapshot<unknown>) => {
+    try {
+      actual = code(before);
+    } catch (error) {
+      actual = { ...before, status: 'error', output: undefined, error };
     }
-  };
-  const deliver = (event: EventObject) => {
-    const wasActive = actual?.status === 'active';
-    isResponding = true;
-    call((snapshot) => logic.transition(snapshot, event, scope));
-    isResponding = false;
-    // As in XState, the parent learns that a cleanup has thrown, although it has stopped the child.
-    if (event.type === 'xstate.stop' && wasActive && actual?.status === 'error')
+    if (actual === before) return;
+    if (shown().status === 'active') send({ type: CHANGED, actual } as EventObject);
+    // As in XState, the parent learns of an error even after it has left the child, as in a cleanup.
+    else if (actual.status === 'error')
       actor._parent?.send({ type: `xstate.error.actor.${actor.id}`, error: actual.error, actorId: actor.id });
   };
+  // The calls take turns, as in a mailbox, because an observable may give values while it starts.
+  const call = (code: Call) => {
+    if (calls.push(code) > 1) return;
+    for (; calls[0] !== undefined; calls.shift()) if (actual?.status === 'active') run(calls[0], actual);
+  };
+  const deliver = (event: EventObject) => call((snapshot) => logic.transition(snapshot, event, scope));
 
-  // A stopped callback cannot send. As in XState, it must still be able to respond to an exit action.
-  actor.getSnapshot = () => (isResponding && !steps.isInStep ? actual : shown());
-  actor._send = (event) =>
-    isOutcome(event) ? call((snapshot) => logic.transition(snapshot, event, scope)) : send(event);
+  // A stopped callback cannot send. But in XState it would have responded to this call before its stop.
+  actor.getSnapshot = () => (calls.length > 0 && !steps.isInStep ? actual : shown());
+  actor._send = (event) => (isOutcome(event) ? deliver(event) : send(event));
   actor.logic = Object.assign(Object.create(logic), {
     start(snapshot, given) {
       scope = given;

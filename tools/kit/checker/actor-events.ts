@@ -22,12 +22,13 @@ import {
   eventTypesIn,
   eventTypesOfReducer,
   fieldsOfUntyped,
+  hidesEvents,
   typesGivenTo,
 } from './source/event-use.ts';
 import { quote } from './source/parsed-project.ts';
 import { type Invention, Sampler } from './source/sample-values.ts';
 import type { SystemAnalysis } from './source/system-analysis.ts';
-import { membersOf } from './source/type-members.ts';
+import { isUnreadable, membersOf } from './source/type-members.ts';
 import { isMachine } from './stub-logic.ts';
 import { inputOf, type System } from './system.ts';
 import { adviceFor, SystemMistake } from './system-mistake.ts';
@@ -209,11 +210,10 @@ export class ActorEvents {
   /** The declared events and the others that the chart handles, without those that an actor sends. */
   #externalTypesOf(machine: AnyStateMachine): readonly EventType[] {
     const { source, senders } = this.analysis;
-    const isRoot = machine === this.#root;
     const isAlone = Object.keys(this.#given.actors).length === 1;
-    const union = source.typeOf(this.#actor, machine, 'events');
-    const declared = union === null ? [] : eventTypesIn(source.syntax.checker, union);
-    if (declared.length === 0 && isRoot && !isAlone) {
+    const needsTypes = machine === this.#root && !isAlone;
+    const declared = this.#declaredTypesOf(machine, needsTypes);
+    if (declared.length === 0 && needsTypes) {
       const handled = eventTypesOf(machine);
       for (const name of this.#hasSource(machine) ? handled : [])
         if (!name.endsWith('*')) this.#checkSender(machine, name);
@@ -249,6 +249,24 @@ export class ActorEvents {
       this.#checkVariants({ name, type });
       return false;
     });
+  }
+
+  /** Notes what the declaration hides. With `needsTypes`, it throws if that is all events. */
+  #declaredTypesOf(machine: AnyStateMachine, needsTypes: boolean): readonly EventType[] {
+    const { source } = this.analysis;
+    const union = source.typeOf(this.#actor, machine, 'events');
+    if (union === null) return [];
+    const declared = eventTypesIn(source.syntax.checker, union);
+    const isRoot = machine === this.#root;
+    if ((isRoot && this.#listed !== undefined) || !hidesEvents(source.syntax.checker, union)) return declared;
+    const chart = isRoot ? `The chart of '${this.#actor}'` : `The child '${machine.id}' of '${this.#actor}'`;
+    const problem =
+      `${chart} has event types that the kit cannot read: \`any\`, an index signature, or a type from XState ` +
+      'or another package that it does not load.';
+    const fix = `Write these types out${isRoot ? `, or list the events: outside: { ${this.#key}: […] }` : '.'}`;
+    if (declared.length === 0 && needsTypes) throw new SystemMistake(problem, fix);
+    this.#gaps.set(problem, fix);
+    return declared;
   }
 
   /** `internal` are the types that parents and children send. */
@@ -512,6 +530,18 @@ function reasonsAboutBrowser({ browserReads }: SystemAnalysis): readonly Lack[] 
 function reasonsAboutInput(given: System, actor: string, analysis: SystemAnalysis): readonly Lack[] {
   const input = inputOf(given, actor);
   const type = analysis.source.typeOf(actor, given.actors[actor] as AnyStateMachine, 'input');
+  if (
+    type !== null &&
+    given.input?.[actor] === undefined &&
+    isUnreadable(analysis.source.syntax.checker, type)
+  )
+    return [
+      {
+        isRelevant: false,
+        problem: `'${actor}' has no input, and the kit cannot read the type of its input.`,
+        fix: `Add input: { ${sourceOfKey(actor)}: { … } }, or {} if it needs none.`,
+      },
+    ];
   const missing = (typeof input === 'object' && type !== null ? type.getProperties() : [])
     .filter(({ name, flags }) => !(flags & ts.SymbolFlags.Optional || name in input))
     .map(({ name }) => name);

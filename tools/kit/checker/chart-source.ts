@@ -12,6 +12,7 @@ import { isStringValue, typesIn } from './source/event-use.ts';
 import { calleeOf, descendantsOf, isMember, receiverOf, Syntax } from './source/follow-names.ts';
 import { type Lines, linesOfNode, parseSystemFile } from './source/parsed-project.ts';
 import { asyncLogic } from './source/system-code.ts';
+import { isUnreadable } from './source/type-members.ts';
 import { keysOfTransition } from './transition-name.ts';
 
 export type { Lines };
@@ -37,15 +38,16 @@ export class SystemSource {
     this.calls = named.length > 0 ? named : calls;
   }
 
-  /** One of the `types` of a machine, or null if its source does not declare it. */
+  /** One of the `types` of a machine, or null if its source does not declare it. It may be `any`. */
   typeOf(actor: string, machine: AnyStateMachine, key: 'events' | 'input'): ts.Type | null {
     const { checker } = this.syntax;
     const chart = this.#chartOf(actor, machine);
     const options = [chart, this.#setupOf(chart)].map((call) => call?.arguments[0]);
     const types = options.map((each) => this.syntax.partOf(each, 'types')).find((each) => each !== undefined);
-    const declared = types && checker.getTypeAtLocation(types).getProperty(key);
-    const type = declared && checker.getTypeOfSymbol(declared);
-    return type === undefined || type.flags & ts.TypeFlags.Any ? null : checker.getNonNullableType(type);
+    const all = types && checker.getTypeAtLocation(types);
+    if (all !== undefined && isUnreadable(checker, all) && !all.getProperty(key)) return checker.getAnyType();
+    const declared = all?.getProperty(key);
+    return declared === undefined ? null : checker.getNonNullableType(checker.getTypeOfSymbol(declared));
   }
 
   /** The event types that the other machines of the actor send. */

@@ -13,7 +13,7 @@ import {
 } from './follow-names.ts';
 import type { SystemCode } from './system-code.ts';
 import { isComparison } from './terms.ts';
-import { membersOf } from './type-members.ts';
+import { isUnreadable, membersOf } from './type-members.ts';
 
 export interface Senders {
   /** The types that custom actions and callbacks send, and where. The model checker does not run those. */
@@ -105,6 +105,19 @@ export function eventTypesIn(checker: ts.TypeChecker, union: ts.Type): readonly 
     if (name.isStringLiteral()) return { name: name.value, type };
     const { texts = ['other'] } = name as Partial<ts.TemplateLiteralType>;
     return { name: texts.join('1'), type, pattern: checker.typeToString(name) };
+  });
+}
+
+/** True if the union may have events, or fields of events, that `eventTypesIn` does not find. */
+export function hidesEvents(checker: ts.TypeChecker, union: ts.Type): boolean {
+  return membersOf(union).some((type) => {
+    const field = type.getProperty('type');
+    const name = field && checker.getTypeOfSymbol(field);
+    // `AnyEventObject` declares nothing, like a chart without types.
+    if (name && name.flags & ts.TypeFlags.String) return false;
+    return (
+      (name && name.flags & ts.TypeFlags.Any) || isUnreadable(checker, type) || type.getStringIndexType()
+    );
   });
 }
 

@@ -18,6 +18,19 @@ const compilerOptions: ts.CompilerOptions = {
   resolveJsonModule: true,
 };
 
+/**
+ * XState's types are not loaded, and an unknown type turns a whole union into `any`. So the types that charts
+ * commonly name among their events are declared here.
+ */
+const xstateEvents = `declare module 'xstate' {
+  type EventObject = { type: string };
+  type AnyEventObject = { type: string; [field: string]: any };
+  type DoneActorEvent<Output = any, Id = any> = { type: 'xstate.done.actor'; output: Output; actorId: Id };
+  type ErrorActorEvent<Error = any, Id = any> = { type: 'xstate.error.actor'; error: Error; actorId: Id };
+  type DoneStateEvent<Output = any> = { type: 'xstate.done.state'; output: Output };
+  type SnapshotEvent<Snapshot = any> = { type: 'xstate.snapshot'; snapshot: Snapshot };
+}`;
+
 /** By the path of their tsconfig.json. Like the module loader, a project reads each file only once. */
 const projects = new Map<string | undefined, Project>();
 const systemFiles = new Set<string>();
@@ -46,11 +59,13 @@ function createProject(own: ts.CompilerOptions): Project {
   };
   // This option decides whether an optional field may be an explicit `undefined`.
   const { exactOptionalPropertyTypes = false } = own;
-  return new Project({
+  const project = new Project({
     compilerOptions: { ...compilerOptions, exactOptionalPropertyTypes },
     skipAddingFilesFromTsConfig: true,
     resolutionHost: () => ({ resolveModuleNames: (names, file) => names.map((name) => resolve(name, file)) }),
   });
+  project.createSourceFile('xstate-events.d.ts', xstateEvents);
+  return project;
 }
 
 export interface Lines {

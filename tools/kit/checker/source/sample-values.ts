@@ -11,6 +11,7 @@ import {
   bitOperationOn,
   combinationsOfFlags,
   fieldsOfOtherMembers,
+  isUnreadable,
   numericEnumsIn,
   typeArgumentsFor,
 } from './type-members.ts';
@@ -261,7 +262,8 @@ export class Sampler {
     const [index] = checker.getIndexInfosOfType(type);
     if (index !== undefined) return this.#dictionariesOf(path, fields, index);
     if (fields.length === 0) return this.#guess(path, anyButNull);
-    return this.#recordsOf(path, this.fieldsOf(path, type, union));
+    const records = this.#recordsOf(path, this.fieldsOf(path, type, union));
+    return isUnreadable(checker, type) ? this.#invent(path, records) : records;
   }
 
   /** Of `[Item, ...Item[]]`, only one length is tried. */

@@ -5,6 +5,22 @@ import { descendantsOf, type Syntax, unwrapped } from './follow-names.ts';
 
 export const membersOf = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
 
+/**
+ * True if the type may have fields that the compiler does not list: it is `any`, as an import that was not
+ * loaded is, or it inherits from such a type.
+ */
+export function isUnreadable(checker: ts.TypeChecker, type: ts.Type): boolean {
+  if (type.flags & ts.TypeFlags.Any) return true;
+  // Of `Readonly<Order>` and `Order & Paid`, only the fields still lead to the interface.
+  const owners = type
+    .getProperties()
+    .flatMap(({ declarations = [] }) => declarations.map(({ parent }) => parent));
+  return [...new Set([...(type.getSymbol()?.declarations ?? []), ...owners])]
+    .filter(ts.isInterfaceDeclaration)
+    .flatMap(({ heritageClauses }) => heritageClauses?.[0]?.types ?? [])
+    .some((base) => isUnreadable(checker, checker.getTypeAtLocation(base)));
+}
+
 /** The numeric enums of which a union has all members. */
 export function numericEnumsIn(checker: ts.TypeChecker, { types }: ts.UnionType): readonly ts.Type[] {
   const members = types.filter((type) => type.flags & ts.TypeFlags.EnumLiteral && type.isNumberLiteral());

@@ -59,7 +59,15 @@ function textOfTransitions(given: System, run: readonly RunStep[]): readonly str
   const last = run.at(-1);
   if (last === undefined || last.taken.length === 0) return [];
   const source = sourceOf(given);
-  const taken = last.taken.map((one) => [nameOfTransition(one), locationOf(source, last.actor, one)]);
+  // An endless `always` takes the same transitions a thousand times.
+  const taken = [...new Set(last.taken)].map((one) => {
+    const times = last.taken.filter((other) => other === one).length;
+    return [
+      nameOfTransition(one),
+      locationOf(source, last.actor, one),
+      times > 1 ? `${count(times)} times` : '',
+    ];
+  });
   const edited = source === null ? [] : editedPartsOf(source, run, editedLines());
   return [
     `Step ${run.length} took ${taken.length === 1 ? 'this transition' : 'these transitions'}:`,

@@ -103,3 +103,18 @@ it('the verdict says that a child is read only between steps', () => {
 
   expect(verdictOf(given)).toMatch(/^SAFE.*read a child were checked only between steps/s);
 });
+
+it('an endless `always` is reported with one line for each of its transitions', () => {
+  const spinner = createMachine({
+    initial: 'running',
+    states: {
+      running: { on: { Fail: 'failed' } },
+      failed: { always: { actions: assign({ hasFailed: true }) } },
+    },
+  });
+
+  const text = verdictOf(system({ actors: { spinner } }));
+
+  expect(text).toMatch(/^UNSAFE.*took these transitions:\n.*Fail.*\n.* [\d,]+ times\n/s);
+  expect(text.split('\n').length).toBeLessThan(30);
+});

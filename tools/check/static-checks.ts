@@ -1,7 +1,7 @@
 /** Runs the static checks: types, style, unused code and generated files. */
 
 import { type Outcome, runSteps, stepRunner } from './run-steps.ts';
-import { checks } from './static-steps.ts';
+import type { Step } from './static-steps.ts';
 
 /** The number of lines that are shown of a failed step's output. */
 const SHOWN_LINES = 60;
@@ -18,7 +18,7 @@ function printFailure({ name, output }: Outcome): void {
 }
 
 /** Prints the outcomes, and sets the exit code if one has failed. */
-export async function runStaticChecks(root: string, json: boolean): Promise<void> {
+export async function runStaticChecks(root: string, checks: readonly Step[], json: boolean): Promise<void> {
   const began = performance.now();
   const print = json ? console.error : console.log;
   const report = (outcome: Outcome) => print(lineOf(outcome));

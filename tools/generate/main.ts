@@ -1,5 +1,6 @@
 /** `npm run generate`: brings generated/ up to date with spec/. */
 
+import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { reportFailure } from '../lib/script-command.ts';
@@ -26,7 +27,8 @@ function settingsOrNull(): GenerateSettings | null {
 
 const settings = settingsOrNull();
 if (settings?.isWatch) {
-  await generateOnChange(root, [...process.execArgv, fileURLToPath(import.meta.url)]);
+  const flags = { check: settings.isCheck, stately: settings.isStately };
+  await generateOnChange(root, [...process.execArgv, fileURLToPath(import.meta.url)], flags);
 } else if (settings !== null) {
   const { isCheck, isStately } = settings;
   const emitters = isStately ? [emitStandardFiles, emitStately] : [emitStandardFiles];
@@ -43,6 +45,7 @@ async function emitStandardFiles(...[source, charts]: Parameters<Emitter>): Retu
 
 async function emitStately(...[, charts]: Parameters<Emitter>): ReturnType<Emitter> {
   const { statelyChartOf, writeStately } = await import('./emit-stately.ts');
-  writeStately(join(root, 'dist/stately'), charts.map(statelyChartOf));
+  // In a project made from Raft, `root` is a hidden folder, whose spec/ links to the project's.
+  writeStately(join(realpathSync(join(root, 'spec')), '../dist/stately'), charts.map(statelyChartOf));
   return [];
 }

@@ -56,10 +56,15 @@ export function watchSpec(folder: string, run: () => Promise<void>): Watch {
 }
 
 /**
- * `--watch`: runs Node.js with `words`, now and after each change in the spec/ of `root`. Each run needs a
- * new process, because Node.js never reloads an imported module.
+ * `--watch`: runs Node.js with `program` and the flags that are set, now and after each change in the spec/
+ * of `root`. Each run needs a new process, because Node.js never reloads an imported module.
  */
-export function generateOnChange(root: string, words: readonly string[]): Promise<void> {
+export function generateOnChange(
+  root: string,
+  program: readonly string[],
+  { check, stately }: { readonly check: boolean; readonly stately: boolean },
+): Promise<void> {
+  const words = [...program, ...(check ? ['--check'] : []), ...(stately ? ['--stately'] : [])];
   console.log('Watching spec/. Press Ctrl+C to stop.');
   const generate = () =>
     new Promise<void>((resolve) => spawn(process.execPath, words, { stdio: 'inherit' }).on('exit', resolve));

@@ -30,7 +30,7 @@ export function generateCommand(end: (exitCode: number) => void): Command {
     .action(async ({ check = false, stately = false, watch = false }: GenerateFlags) => {
       const folder = process.cwd();
       if (!watch) return end(report(await generateModules(folder, { check, stately }), check));
-      await generateOnChange(folder, [process.argv[1] as string, 'generate']);
+      await generateOnChange(folder, [process.argv[1] as string, 'generate'], { check, stately });
     });
 }
 

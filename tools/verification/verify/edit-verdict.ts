@@ -27,6 +27,12 @@ export const verdicts = {
 
 export type Verdict = keyof typeof verdicts;
 
+/** The next steps that differ in a project created from the Raft template, which has no `npm test`. */
+export const nextInProject: Partial<Record<Verdict, string>> = {
+  'no difference': 'commit the edit.',
+  unchanged: `before you rely on an edit, ${DEEP}`,
+};
+
 export const verdictOfFinding = ({ severity }: { readonly severity: Severity }): Verdict =>
   severity === 'safety' ? 'unsafe' : severity === 'liveness' ? 'stuck' : 'uncertain';
 

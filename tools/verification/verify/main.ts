@@ -6,7 +6,8 @@ import { runStaticChecks } from '../../check/static-checks.ts';
 import { reportFailure, scriptCommand, wholeNumber } from '../../lib/script-command.ts';
 import { checkShare, ONLY_SHARD, type Shard, shardOption } from '../../lib/shard.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
-import { verdicts } from './edit-verdict.ts';
+import { nextInProject, verdicts } from './edit-verdict.ts';
+import { isRaftProject, staticChecks } from './steps.ts';
 import { verify } from './verify.ts';
 
 /** Enough for a search to build on the rare states that it has reached. It takes about a minute. */
@@ -32,7 +33,7 @@ const command = scriptCommand('verify')
     ).conflicts(['accept', 'check', 'selfCheck', 'induction']),
   )
   .option('--accept', 'record the differences as intended, so that the tests expect them')
-  .option('--check', 'run only the steps of `npm run check`: types, style, unused code, generated files')
+  .option('--check', 'run only the static checks, such as those of types and generated files')
   .option('--self-check', 'plant known bugs in the specification, and report which of them the search finds')
   .option('--induction', 'test whether the lemmas are inductive, and list the gaps')
   .option('--json', 'print one JSON object instead of text');
@@ -58,7 +59,7 @@ async function main(words: readonly string[]): Promise<void> {
   if (deep === undefined && (shard !== ONLY_SHARD || phases !== DEEP_PHASES))
     throw new Error('--shard and --phases apply to the deep search. Add --deep.');
   if (typeof deep === 'number') checkShare(deep, shard, '--deep');
-  if (flags.check === true) return runStaticChecks(root, json);
+  if (flags.check === true) return runStaticChecks(root, staticChecks(root), json);
   if (flags.induction === true) return (await import('./report-induction.ts')).reportInduction(json);
   if (flags.selfCheck === true) {
     const { selfCheck } = await import('./self-check/self-check.ts');
@@ -89,7 +90,7 @@ async function printVerdict(flags: Flags): Promise<void> {
   const [group, usual] = verdicts[verdict];
   const next = finding?.failsWithoutEdit
     ? 'correct this older fault, and then verify the edit again.'
-    : usual;
+    : (isRaftProject(root) && nextInProject[verdict]) || usual;
   print(`\nResult: ${group}. Next: ${next}`);
   const seconds = (performance.now() - began) / 1000;
   if (group !== 'no objection') process.exitCode ||= 1;

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { generator, lint, type Step, types, unusedCode } from '../../check/static-steps.ts';
+import { checks, generator, lint, type Step, types, unusedCode } from '../../check/static-steps.ts';
 
 /** Compiles the specification. It reports type errors and errors in the charts. */
 export const generate: Step = {
@@ -68,5 +68,13 @@ const protocolStyle: Step = { ...lint, command: ['biome', 'check', 'spec', 'gene
  * created from the Raft template, which have their own conventions.
  */
 export function qualityChecks(root: string): readonly Step[] {
-  return existsSync(join(root, '.biome.json')) ? [types, protocolStyle, unusedCode] : [protocolTypes];
+  return isRaftProject(root) ? [protocolTypes] : [types, protocolStyle, unusedCode];
 }
+
+/** The steps of `verify --check`. */
+export function staticChecks(root: string): readonly Step[] {
+  return isRaftProject(root) ? [...checks.filter((step) => step.isPrerequisite), protocolTypes] : checks;
+}
+
+/** True in a project created from the Raft template. It has neither the linters nor `npm test`. */
+export const isRaftProject = (root: string): boolean => !existsSync(join(root, '.biome.json'));

@@ -75,7 +75,8 @@ async function translatedCopy(
 ): Promise<readonly GeneratedFile[]> {
   const copy = mkdtempSync(join(folder, 'chart-'));
   try {
-    cpSync(join(root, 'spec'), join(copy, 'spec'), { recursive: true, filter: isText });
+    // In a project made from Raft, spec/ is a link. Edits of a copied link would change the user's files.
+    cpSync(join(root, 'spec'), join(copy, 'spec'), { recursive: true, dereference: true, filter: isText });
     for (const [path, text] of Object.entries(texts)) {
       if (path.startsWith('spec/')) writeFileSync(join(copy, path), text);
     }

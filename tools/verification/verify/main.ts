@@ -62,6 +62,8 @@ async function main(words: readonly string[]): Promise<void> {
   if (flags.check === true) return runStaticChecks(root, staticChecks(root), json);
   if (flags.induction === true) return (await import('./report-induction.ts')).reportInduction(json);
   if (flags.selfCheck === true) {
+    if (isRaftProject(root))
+      throw new Error('--self-check tests the search on the original spec. Run it in a clone of raftchart.');
     const { selfCheck } = await import('./self-check/self-check.ts');
     process.exitCode = (await selfCheck(json)) ? 0 : 1;
     return;

@@ -82,6 +82,11 @@ const projects = [
   { name: 'cluster', include: defaultTestsIn('product'), globalSetup: bundledServer },
   { name: 'assembly', include: defaultTestsIn('tools/verification') },
   { name: 'runtime', include: defaultTestsIn('runtime'), setupFiles: [pacedClock, assertions] },
+  {
+    name: 'tools',
+    include: defaultTestsIn('tools/{bench,command-line,inspect,judge,trace}'),
+    setupFiles: pacedClock,
+  },
   { name: 'model', include: ['test/**/*.test.ts'] },
 ];
 

@@ -24,3 +24,14 @@ it('each file with sizes for the long tier has a long counterpart', () => {
   expect(sized).not.toEqual([]);
   expect(sized.filter((path) => !paths.includes(path.replace('.system.', '.long.')))).toEqual([]);
 });
+
+it('`npm test` has a test of each tool that users run', () => {
+  const tools = [
+    ...['bench', 'command-line', 'generate', 'inspect', 'judge', 'trace', 'kit/checker', 'kit/generator'],
+    ...['explore', 'simulate', 'torture', 'verify'].map((name) => `verification/${name}`),
+  ];
+
+  const quick = repositoryPaths(repository).filter((path) => /(?<!\.system|\.long)\.test\.ts$/.test(path));
+
+  expect(tools.filter((tool) => !quick.some((path) => path.startsWith(`test/tools/${tool}/`)))).toEqual([]);
+});

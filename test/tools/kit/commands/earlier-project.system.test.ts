@@ -43,6 +43,7 @@ it.each(['check', 'cluster'])(
 it.each([
   ['0.2.0', 'properties', 'invariant-checker.ts'],
   ['0.3.0', 'proof', 'model.ts'],
+  ['0.4.0', 'proof', 'promises.ts'],
 ])('runs with its own tools if its spec is that of %s', (release, folder, file) => {
   const project = earlierProject();
   const kitOf = (version: string) => join(project, `packages/raftchart-kit-${version}.tgz`);

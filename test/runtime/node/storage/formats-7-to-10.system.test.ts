@@ -16,6 +16,7 @@ import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts
 import { historyKeepers } from '../../../../runtime/node/data-directory/history-keeper.ts';
 import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { onDisk, SessionMachine } from '../../../../runtime/entry-points/node.ts';
 import { ApiServer } from '../../../../runtime/server/api/api-server.ts';
 import { raftBackend } from '../../../../runtime/server/raft-backend.ts';
 import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
@@ -25,6 +26,7 @@ import { newDirectory } from '../../../setup/new-directory.ts';
 import { startWorker } from '../../actors/opened-actors.ts';
 import { whenPossible } from '../../groups/opened-hosts.ts';
 import { base64 } from '../../server/api/served.ts';
+import { listOnDisk } from './list-on-disk.ts';
 import { peersNamed } from './released-peers.ts';
 
 /** What the release returned before it was stopped. */
@@ -36,6 +38,8 @@ interface Expected {
   /** The key of each row, and its field `i`. */
   readonly 'table users': readonly (readonly [string, number])[];
   readonly 'map of hosts': string;
+  readonly 'list on disk'?: readonly string[];
+  readonly 'map beside the disk'?: string;
   readonly 'standalone stock'?: readonly (readonly [string, number])[];
   readonly basket?: readonly [seen: readonly string[], prices: readonly (readonly [string, number])[]];
 }
@@ -58,6 +62,12 @@ const RELEASES = [
     commit: '8f76b3c7',
     file: 'format-9.tgz',
     dueMs: 1_798_820_454_497,
+    history: /from the history .*, and this cluster has/,
+  },
+  {
+    commit: 'fde5167a',
+    file: 'format-10.tgz',
+    dueMs: 1_799_062_354_123,
     history: /from the history .*, and this cluster has/,
   },
 ];
@@ -89,7 +99,11 @@ const shop = defineMachine({
 });
 
 /** The options of each member of the cluster, or of a new one that has its backup. */
-async function membersOf(kind: 'nodes' | 'hosts', source: (typeof SOURCES)[number], ids: readonly string[]) {
+async function membersOf(
+  kind: 'nodes' | 'hosts' | 'on-disk',
+  source: (typeof SOURCES)[number],
+  ids: readonly string[],
+) {
   const peers = await peersNamed(ids);
   const parent = source === 'backup' ? newDirectory() : copyOf(kind);
   if (source === 'backup')
@@ -214,7 +228,7 @@ describe.each(RELEASES)('with the data of commit $commit,', ({ file, dueMs, hist
   });
 });
 
-it.each(['format-8.tgz', 'format-9.tgz'])(
+it.each(['format-8.tgz', 'format-9.tgz', 'format-10.tgz'])(
   'the standalone node of %s has its machine and actor',
   async (file) => {
     onTestFinished(unpack(file));
@@ -229,3 +243,26 @@ it.each(['format-8.tgz', 'format-9.tgz'])(
     expect([...(await openMachine(node, shop).state.stock.entries())]).toEqual(expected['standalone stock']);
   },
 );
+
+describe('the state machine on disk of format-10.tgz', () => {
+  beforeAll(() => unpack('format-10.tgz'));
+
+  it.each(SOURCES)('has every command once, and the map beside it, from the %s', async (source) => {
+    const members = await membersOf('on-disk', source, ['d1', 'd2', 'd3']);
+
+    const nodes = await Promise.all(
+      members.map(({ machines, ...options }) =>
+        openNode({ ...options, stateMachine: new SessionMachine(onDisk(listOnDisk())) }),
+      ),
+    );
+    for (const node of nodes) onTestFinished(() => node.stop());
+
+    for (const node of nodes) {
+      const list = await whenPossible(() => node.read(new Uint8Array(1)));
+      expect(JSON.parse(Buffer.from(list).toString())).toEqual(expected['list on disk']);
+      expect(await whenPossible(() => openMap(node, 'settings').get('colour'))).toBe(
+        expected['map beside the disk'],
+      );
+    }
+  });
+});

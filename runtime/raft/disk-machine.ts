@@ -12,8 +12,8 @@ import { StorageFailedError } from './storage/storage-errors.ts';
 
 /**
  * The saved state changes only in `save`, and in the `finish` of a restore. A crash undoes all commands since
- * then: in a database, one transaction lasts from each `save` to the next. If a method fails, the node stops.
- * See docs/library/on-disk.md.
+ * then: in a database, one transaction lasts from each `save` to the next. If `open`, `save`, `size` or `read`
+ * fails, the node stops. See docs/library/on-disk.md.
  */
 export interface DiskMachine extends Omit<StateMachine, 'snapshot' | 'restore'> {
   /**

@@ -142,12 +142,12 @@ function movedTo(state: State, key: string, task: Task, cursor: number | undefin
   };
 }
 
-type Progress = { key: string; owner: string; cursor: number; name: string };
+type Progress = { key: string; owner?: string; cursor: number; name?: string };
 
-/** Stores which of a task's actions is about to run. */
+/** Stores which of a task's actions runs next. Without `owner`, it is for a task that nobody has claimed. */
 export function advance(state: State, { key, owner, cursor, name }: Progress): void {
   const task = state.tasks.get(key);
-  if (task?.owner === owner) state.tasks.set(key, { ...movedTo(state, key, task, cursor), name });
+  if (task && task.owner === owner) state.tasks.set(key, { ...movedTo(state, key, task, cursor), name });
 }
 
 export type Failure = Pick<Task, 'name' | 'isBlocked'> & {

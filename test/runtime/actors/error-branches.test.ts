@@ -11,9 +11,11 @@ import {
   fromPromise,
 } from 'xstate';
 import { decode, encode } from '../../../runtime/actors/values.ts';
-import { openActors } from '../../../runtime/entry-points/actors.ts';
-import { all, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
+import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
+import { type OpenedMachine, openMachine } from '../../../runtime/entry-points/raftchart.ts';
+import { all, DAY_MS, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
+type Commands = OpenedMachine<typeof actorStore>['commands'];
 type Scope = { self: AnyActorRef; system: AnyActorRef['system'] };
 
 const final = { type: 'final' } as const;
@@ -355,6 +357,76 @@ describe('a named action', () => {
     );
 
     expect(calls).toEqual(['same', 'first', 'stored', 'last']);
+  });
+
+  describe('for which the sender has a placeholder,', () => {
+    /** The actions `a0`, `a1`, ... are `async` in the worker, and every second one is in the sender too. */
+    async function alternating(
+      count: number,
+      action: (index: number, key: string) => void,
+      before?: (commands: Commands) => Promise<unknown>,
+    ) {
+      const orderWithEach = (implement: (index: number) => unknown) =>
+        orderOf(
+          Object.fromEntries(Array.from({ length: count }, (_, index) => [`a${index}`, implement(index)])),
+        );
+      const { cluster, orders } = await open(
+        orderWithEach((index) => (index % 2 ? () => {} : async () => {})),
+      );
+      await orders.start('a');
+      const implement =
+        (index: number) =>
+        async ({ self }: Scope) =>
+          action(index, self.sessionId);
+      await before?.(openMachine(cluster, actorStore).commands);
+      startWorker(openActors(cluster, orderWithEach(implement)));
+      return orders;
+    }
+
+    it.each([3, 503])('keeps its position among %i actions', async (count) => {
+      const ran: number[] = [];
+
+      const orders = await alternating(count, (index) => ran.push(index));
+
+      await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
+      expect(ran).toEqual([...Array(count).keys()]);
+    });
+
+    it('loses no action if a worker that knows no startOf has ended the first task', async () => {
+      const ran: number[] = [];
+      const claim = {
+        chart: 'order',
+        lane: 'work',
+        owner: 'older',
+        leaseMs: DAY_MS,
+        limit: 1,
+        maxCrashes: 5,
+      } as const;
+      const endFirstTask = async (commands: Commands) => {
+        for (const { key } of await commands.claim(claim)) await commands.finish({ key });
+      };
+
+      await alternating(5, (index) => ran.push(index), endFirstTask);
+
+      await expect.poll(() => ran).toEqual([1, 0, 2, 3, 4]);
+    });
+
+    it.each([0, 1, 2, 4])('lets action %i be retried with its key, and skipped alone', async (failing) => {
+      const calls: [number, string][] = [];
+      const orders = await alternating(5, (index, key) => {
+        calls.push([index, key]);
+        if (index === failing) throw Object.assign(new Error('down'), { isPermanent: true });
+      });
+      expect(await problemsOf(orders)).toMatchObject([{ name: `a${failing}` }]);
+
+      await orders.resume('a');
+      await expect.poll(() => all(orders.problems())).toMatchObject([{ attempts: 2 }]);
+      await orders.skip('a');
+
+      await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
+      expect(calls.map(([index]) => index)).toEqual([0, 1, 2, 3, 4, failing].sort());
+      expect(new Set(calls.map(([, key]) => key)).size).toBe(5);
+    });
   });
 
   it.each(['within', 'after'])(

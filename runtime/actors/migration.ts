@@ -2,7 +2,8 @@
 
 import type { AnyEventObject } from 'xstate';
 import { ChartChangedError } from './actor-errors.ts';
-import type { Chart, DataOrigin, StoredPosition } from './chart.ts';
+import type { Chart, DataOrigin, PositionOrigin, StoredPosition } from './chart.ts';
+import type { Renamed } from './chart-edits.ts';
 import { withStoredClasses } from './stored-classes.ts';
 import { encode } from './values.ts';
 
@@ -19,18 +20,20 @@ export function migratePosition(
   { migrate = (position) => position }: Chart,
   address: string,
   before: StoredPosition,
-  from: { version: number; machineId: string },
-): StoredPosition & { isReshaped: boolean } {
+  from: PositionOrigin,
+): StoredPosition & { isReshaped: boolean; renamed: Renamed } {
   const textOf = (context: unknown) => encode('task', { context });
   const text = textOf(before.context);
-  const { value, context } = Object(
+  const { value, context, renamed } = Object(
     withStoredClasses(() => migrate({ ...before }, from), { isStrict: true }),
   );
-  if (value !== undefined && context !== undefined)
-    return { value, context, isReshaped: context !== before.context || textOf(context) !== text };
-  throw new ChartChangedError(
-    `Cannot restore ${address}: migrate has returned no value or no context for "${from.machineId}". Return { value, context }, and not a promise.`,
-  );
+  if (value === undefined || context === undefined)
+    throw new ChartChangedError(
+      `Cannot restore ${address}: migrate has returned no value or no context for "${from.machineId}". Return { value, context }, and not a promise.`,
+    );
+  const isReshaped = context !== before.context || textOf(context) !== text;
+  const ids = Object.entries<string | null>(renamed ?? {}).filter(([, id]) => id !== undefined);
+  return { value, context, isReshaped, renamed: new Map(ids) };
 }
 
 /** XState's own events have these properties even if they carry nothing. */

@@ -1,8 +1,16 @@
 /** A child stays the same child through deploys, and no other one gets what was meant for it. */
 
 import { describe, expect, it } from 'vitest';
-import { type AnyActorRef, type AnyStateMachine, createMachine, raise, sendTo } from 'xstate';
-import { openActors } from '../../../runtime/entry-points/actors.ts';
+import {
+  type AnyActorRef,
+  type AnyStateMachine,
+  createMachine,
+  fromPromise,
+  raise,
+  sendTo,
+  spawnChild,
+} from 'xstate';
+import { type ActorsOptions, openActors } from '../../../runtime/entry-points/actors.ts';
 import { DAY_MS, startCluster, startWorker } from './opened-actors.ts';
 
 type Scope = { self: AnyActorRef };
@@ -107,5 +115,176 @@ describe('a deploy that could pair children in several ways', () => {
     const snapshot = await deploy([other, { ...finance, id: '1.order' }]);
 
     expect(snapshot?.children['1.order'].getSnapshot().context).toEqual({ input: 'finance' });
+  });
+});
+
+describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (depth) => {
+  const child = chart({ context: ({ input }: { input: string }) => ({ input }) });
+  const invokeOf = (input: string, more = {}) => ({
+    src: input === 'other' ? input : 'child',
+    input,
+    ...more,
+  });
+  const [legal, finance, other] = [invokeOf('legal'), invokeOf('finance'), invokeOf('other')];
+
+  /** Starts one actor with each of the first two charts. `read` returns the inputs of their children by id. */
+  async function startWith(...edits: [state: string, invoke: object[], options?: ActorsOptions][]) {
+    const cluster = await startCluster();
+    const deploy = (state: string, invoke: object[], options?: ActorsOptions) => {
+      let machine = chart(
+        { id: 'm', initial: state, states: { [state]: { invoke } } },
+        { child, other: child },
+      );
+      for (let level = 0; level < depth; level++)
+        machine = chart({ id: `outer${level}`, invoke: { id: 'inner', src: 'machine' } }, { machine });
+      return openActors(cluster, machine, options);
+    };
+    for (const [index, edit] of edits.entries()) await deploy(...edit).start(`${index}`);
+    return (...edit: Parameters<typeof deploy>) =>
+      Promise.all(
+        [...edits.keys()].map(async (index) => {
+          let { children } = await deploy(...edit).send(`${index}`, { type: 'look' });
+          for (let level = 0; level < depth; level++) ({ children } = children.inner.getSnapshot());
+          const inputOf = (actor: AnyActorRef) => actor.getSnapshot().context.input;
+          return Object.fromEntries(Object.keys(children).map((id) => [id, inputOf(children[id])]));
+        }),
+      );
+  }
+
+  const movedTo = (state: string, version: number, renamed = {}): ActorsOptions => ({
+    version,
+    migrate: (stored, { machineId }) => (machineId === 'm' ? { ...stored, value: state, renamed } : stored),
+  });
+  const twice = (children: object) => [children, children];
+  const renaming = (before: object[], after = before) =>
+    startWith(['asking', before], ['review', after, movedTo('review', 2)]);
+
+  it('that renames their state go on with the new ids from migrate, and after a rollback', async () => {
+    const deploy = await renaming([legal, finance], [finance, legal]);
+    await expect(deploy('review', [finance, legal], movedTo('review', 2))).rejects.toThrow(
+      'machine "m": { value, context, renamed: { "0.m.asking": "<new id>", "1.m.asking": "<new id>" } }',
+    );
+
+    const forth = movedTo('review', 3, { '0.m.asking': '1.m.review', '1.m.asking': '0.m.review' });
+    const back = movedTo('asking', 4, { '1.m.review': '0.m.asking', '0.m.review': '1.m.asking' });
+
+    expect([
+      await deploy('review', [finance, legal], forth),
+      await deploy('asking', [legal, finance], back),
+    ]).toEqual([
+      twice({ '0.m.review': 'finance', '1.m.review': 'legal' }),
+      twice({ '0.m.asking': 'legal', '1.m.asking': 'finance' }),
+    ]);
+  });
+
+  it('that renames their state go on if the invokes get their former ids', async () => {
+    const deploy = await renaming([legal, finance], [finance, legal]);
+
+    const pinned = [invokeOf('finance', { id: '1.m.asking' }), invokeOf('legal', { id: '0.m.asking' })];
+
+    expect(await deploy('review', pinned, movedTo('review', 3))).toEqual(
+      twice({ '0.m.asking': 'legal', '1.m.asking': 'finance' }),
+    );
+  });
+
+  it('that renames their state go on if the invokes have a systemId', async () => {
+    const invokes = ['legal', 'finance'].map((systemId) => invokeOf(systemId, { systemId }));
+    const deploy = await renaming(invokes, invokes.toReversed());
+
+    expect(await deploy('review', invokes.toReversed(), movedTo('review', 2))).toEqual(
+      twice({ '0.m.review': 'finance', '1.m.review': 'legal' }),
+    );
+  });
+
+  it('that shifts the ids without a higher version are told apart by their children', async () => {
+    const deploy = await startWith(['s', [legal, finance, other]], ['s', [other, finance]]);
+    const migrate: ActorsOptions['migrate'] = (stored, { children = {} }) =>
+      children['0.m.s'] === 'child' ? { ...stored, renamed: { '0.m.s': null } } : stored;
+
+    expect(await deploy('s', [other, finance], { version: 2, migrate })).toEqual(
+      twice({ '0.m.s': 'other', '1.m.s': 'finance' }),
+    );
+  });
+
+  it.each([
+    ['no invoke has', { '0.m.asking': 'typo' }],
+    ['an invoke of another source has', { '0.m.asking': '2.m.review' }],
+    ['another child gets', { '0.m.asking': '0.m.review', '1.m.asking': '0.m.review' }],
+  ])('are refused if migrate gives a child an id that %s', async (_, renamed) => {
+    const deploy = await renaming([legal, finance, other]);
+
+    const deployed = deploy('review', [legal, finance, other], movedTo('review', 3, renamed));
+
+    await expect(deployed).rejects.toThrow('no unused id of an invoke of "child"');
+  });
+});
+
+describe('the advice of a refusal works for', () => {
+  const timed = childWith({ after: { [DAY_MS]: 'ended' } });
+  const look = { type: 'look' };
+
+  it('an invoke that is removed, whose child has a timer', async () => {
+    const cluster = await startCluster();
+    await openActors(cluster, chart({ id: 'm', invoke: { src: 'timed' } }, { timed })).start('a');
+    const deploy = (version: number) => openActors(cluster, chart({ id: 'm' }), { version });
+    await expect(deploy(1).send('a', look)).rejects.toThrow('raise the option version');
+
+    await cluster.advance(2 * DAY_MS);
+
+    expect((await deploy(2).send('a', look)).children).toEqual({});
+  });
+
+  it('a spawned child whose logic is of another kind now', async () => {
+    const cluster = await startCluster();
+    const deploy = (job: unknown, options?: ActorsOptions) =>
+      openActors(cluster, chart({ id: 'm', entry: spawnChild('job', { id: 'own' }) }, { job }), options);
+    const job = fromPromise(async () => {});
+    await deploy(timed).start('a');
+    await expect(deploy(job).send('a', look)).rejects.toThrow('renamed: { "own": null }');
+
+    const fixed = deploy(job, { version: 2, migrate: (stored) => ({ ...stored, renamed: { own: null } }) });
+
+    expect((await fixed.send('a', look)).children).toEqual({});
+  });
+
+  it('a new invoke, which later actors have started', async () => {
+    const cluster = await startCluster();
+    const deploy = (states: object, options?: ActorsOptions) =>
+      openActors(cluster, chart({ id: 'm', initial: 'open', states }, { timed }), options);
+    const open = { invoke: { id: 'own', src: 'timed' } };
+    await Promise.all([deploy({ open: {} }).start('before'), deploy({ open }).start('after')]);
+    await expect(deploy({ open }).send('before', look)).rejects.toThrow('Keep a state without it');
+
+    const migrate: ActorsOptions['migrate'] = (stored, { machineId, children = {} }) =>
+      machineId === 'm' && !children.own ? { ...stored, value: 'plain' } : stored;
+    const fixed = deploy({ open, plain: {} }, { version: 2, migrate });
+
+    const snapshots = await Promise.all(['before', 'after'].map((id) => fixed.send(id, look)));
+    expect(snapshots.map(({ value }) => value)).toEqual(['plain', 'open']);
+  });
+
+  it('several renamed states with the same delay', async () => {
+    const cluster = await startCluster();
+    const deploy = (id: string, renamed?: Record<string, string>) => {
+      const region = (name: string) => {
+        const after = { [3 * DAY_MS]: 'over', [9 * DAY_MS]: {} };
+        const waiting = { id: `${id}.${name}`, after, on: { [name]: { target: 'waiting', reenter: true } } };
+        return { initial: 'waiting', states: { waiting, over: {} } };
+      };
+      const machine = chart({ id: 'm', type: 'parallel', states: { a: region('a'), b: region('b') } });
+      return openActors(cluster, machine, renamed && { version: 2, migrate: (old) => ({ ...old, renamed }) });
+    };
+    await deploy('old').start('a');
+    await cluster.advance(2 * DAY_MS);
+    await deploy('old').send('a', { type: 'a' });
+    const timer = (days: number, state: string) => `xstate.after.${days * DAY_MS}.${state}`;
+    await expect(deploy('new').send('a', look)).rejects.toThrow(`"${timer(3, 'old.a')}": "<new id>"`);
+    const renamed = Object.fromEntries([3, 9].map((days) => [timer(days, 'old.a'), timer(days, 'new.a')]));
+    const mistyped = { ...renamed, [timer(3, 'old.b')]: 'typo' };
+    await expect(deploy('new', mistyped).send('a', look)).rejects.toThrow('no unused id of a timer');
+
+    await cluster.advance(2 * DAY_MS);
+
+    expect((await deploy('new', renamed).send('a', look)).value).toEqual({ a: 'waiting', b: 'over' });
   });
 });

@@ -214,19 +214,20 @@ it('a deadline in the place of a reminder that has fired is refused, and fires i
 
 it('a history of a state that was renamed is not dropped in silence', async () => {
   const cluster = await startCluster();
-  const deploy = (name: string) => {
+  const deploy = (name: string, version = 1) => {
     const running = {
       initial: name,
       states: { [name]: {}, last: { type: 'history' } },
       on: { pause: 'paused' },
     };
     const states = { running, paused: { on: { resume: 'running.last' } } };
-    return openActors(cluster, createMachine({ id: 'm', initial: 'running', states } as never));
+    return openActors(cluster, createMachine({ id: 'm', initial: 'running', states } as never), { version });
   };
   await deploy('pack').start('a');
   await deploy('pack').send('a', { type: 'pause' });
 
   await expect(deploy('packing').getSnapshot('a')).rejects.toThrow('a history of the state "m.running.pack"');
+  expect((await deploy('packing', 2).send('a', { type: 'resume' })).value).toEqual({ running: 'packing' });
 });
 
 it('a promise that migrate has dropped does not start', async () => {

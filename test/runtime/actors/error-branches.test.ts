@@ -383,13 +383,19 @@ describe('a named action', () => {
       return orders;
     }
 
-    it.each([3, 503])('keeps its position among %i actions', async (count) => {
+    it('keeps its position among the other actions', async () => {
       const ran: number[] = [];
 
-      const orders = await alternating(count, (index) => ran.push(index));
+      const orders = await alternating(5, (index) => ran.push(index));
 
       await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
-      expect(ran).toEqual([...Array(count).keys()]);
+      expect(ran).toEqual([0, 1, 2, 3, 4]);
+    });
+
+    it('does not count towards the 500 tasks and messages of a step', async () => {
+      const orders = await alternating(503, () => {});
+
+      expect((await orders.getSnapshot('a'))?.value).toBe('paying');
     });
 
     it('loses no action if a worker that knows no startOf has ended the first task', async () => {

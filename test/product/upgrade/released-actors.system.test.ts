@@ -55,10 +55,12 @@ async function openArchive(file: string) {
   return { node, client, chart };
 }
 
-/** In Unix time. The timers and leases of both archives have ended by then. */
-const DUE_MS = Date.UTC(2027, 0, 4);
+/** In Unix time. The timers and leases of all archives have ended by then. */
+const DUE_MS = Date.UTC(2027, 0, 5);
 
-it.each(['format-8.tgz', 'format-9.tgz'])('the actors of %s go on beside a released worker', async (file) => {
+const archives = ['format-8.tgz', 'format-9.tgz', 'format-10.tgz'];
+
+it.each(archives)('the actors of %s go on beside a released worker', async (file) => {
   const { now } = Date;
   const aheadMs = Math.max(0, DUE_MS - now());
   const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + aheadMs);

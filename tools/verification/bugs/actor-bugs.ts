@@ -61,6 +61,15 @@ export const actorBugs: readonly KnownBug[] = [
     to: '!hasReceiver',
   },
   {
+    id: 'conflicts-ignored',
+    name: 'the store commits the step of an actor although another step was first',
+    why: 'Of two events that race through different processes, one is acknowledged and lost.',
+    simulation: { mode: 'actors', check: 'outbox', firstSeed: 1 },
+    path: 'runtime/actors/store.ts',
+    from: 'if (record?.etag !== expected) return true;',
+    to: 'if (expected === undefined && record !== undefined) return true;',
+  },
+  {
     id: 'own-clock-trusted',
     name: 'a member follows any jump of its own clock',
     why: 'One wrong clock fires all timers.',

@@ -302,12 +302,18 @@ const dataBugs: readonly KnownBug[] = [
   },
   {
     id: 'snapshot-omits-rows',
-    name: 'the snapshot of a shard lacks some rows',
+    name: 'the snapshot of a shard lacks some rows, and its server does not notice',
     why: 'They are gone when all replicas have restarted.',
     simulation: { mode: 'tables', check: 'restart', firstSeed: 95 },
-    path: 'runtime/store/snapshot-source.ts',
-    from: '      yield record;\n',
-    to: "      if (!record.key.endsWith('one')) yield record;\n",
+    changes: [
+      {
+        path: 'runtime/store/snapshot-source.ts',
+        from: '      yield record;\n',
+        to: "      if (!record.key.endsWith('one')) yield record;\n",
+      },
+      // A server counts the keys of each new snapshot. It would discard this one, and lose no row.
+      { path: 'runtime/store/checking-builder.ts', from: 'this.#liveKeys !== liveKeys', to: 'false' },
+    ],
   },
 ];
 

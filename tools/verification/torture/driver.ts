@@ -66,8 +66,6 @@ async function runPhases(test: TortureTest<unknown>): Promise<void> {
 export interface FaultSeries<Target> {
   readonly random: SeededRandom;
   readonly faults: Readonly<Record<string, Fault<Target>>>;
-  /** The kinds to draw from, in which a kind may occur several times. Default: each kind once. */
-  readonly mix?: readonly string[];
   /** The longest time between two faults, and the longest duration of one. */
   readonly maxPauseMs: number;
   readonly maxFaultMs: number;
@@ -188,14 +186,11 @@ export class Run {
     this.faults[kind] = (this.faults[kind] ?? 0) + 1;
   }
 
-  /** Injects each kind of fault once, and then random ones until `forMs` has passed and `mayEnd` is true. */
-  async injectFaults<Target extends { readonly name: string }>(
-    series: FaultSeries<Target>,
-    mayEnd = () => true,
-  ) {
+  /** Injects each kind of fault once, and then random ones until `forMs` has passed. */
+  async injectFaults<Target extends { readonly name: string }>(series: FaultSeries<Target>) {
     const endMs = performance.now() + this.#options.forMs;
     const kinds = Object.keys(series.faults);
-    while (kinds.length > 0 || performance.now() < endMs || !mayEnd()) {
+    while (kinds.length > 0 || performance.now() < endMs) {
       await this.pause(series.maxPauseMs * series.random.fraction());
       await this.injectFault(series, kinds.shift());
     }
@@ -203,7 +198,7 @@ export class Run {
 
   injectFault<Target extends { readonly name: string }>(
     series: FaultSeries<Target>,
-    kind = series.random.pick(series.mix ?? Object.keys(series.faults)),
+    kind = series.random.pick(Object.keys(series.faults)),
   ): Promise<void> {
     const target = series.pickTarget();
     const forMs = Math.round(series.maxFaultMs * series.random.fraction());

@@ -63,7 +63,7 @@ export class WorkerProcess<
       ...process.env,
       [PROXY_PORTS]: JSON.stringify(this.network?.proxyPortsFor(this.name) ?? {}),
     };
-    const child = this.fork(['--expose-gc', `--import=${pathToFileURL(LINK_PRELOAD)}`], env);
+    const child = this.fork([`--import=${pathToFileURL(LINK_PRELOAD)}`], env);
     this.#latest = child;
     await new Promise<void>((resolve) => {
       child.on('message', (message: WorkerMessage) => {
@@ -126,17 +126,12 @@ export type Fault<Target> = (target: Target, wait: () => Promise<void>) => Promi
 
 type AnyWorker = Pick<WorkerProcess, 'name' | 'network' | 'start' | 'signal' | 'kill'>;
 
-const endWith =
-  (signal: 'SIGKILL' | 'SIGTERM'): Fault<AnyWorker> =>
-  async (worker, wait) => {
-    await worker.kill(signal);
+export const workerFaults = {
+  async kill(worker, wait) {
+    await worker.kill('SIGKILL');
     await wait();
     await worker.start();
-  };
-
-export const workerFaults = {
-  kill: endWith('SIGKILL'),
-  shutDown: endWith('SIGTERM'),
+  },
   async pause(worker, wait) {
     worker.signal('SIGSTOP');
     await wait();

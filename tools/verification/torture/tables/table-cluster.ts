@@ -1,18 +1,12 @@
-/** The hosts of a table and its clients, for `--tables` with and without `--life`. */
+/** The hosts of a table and its clients. */
 
-import { TABLE_WORKER } from '../../../build/built-program.ts';
 import type { Outcome, Store } from '../../workload/store.ts';
 import { tableLimits } from '../../workload/table-store.ts';
 import { DataClients } from '../data-clients.ts';
-import type { FaultSeries, Run, RunOptions } from '../driver.ts';
+import type { Run } from '../driver.ts';
 import { eventually } from '../eventually.ts';
 import { type WorkerProcess, workerFaults } from '../worker-process.ts';
 import type { TableCalls, TableHostOptions } from './table-host.ts';
-
-export interface TableRunOptions extends RunOptions {
-  /** As in DataClientsOptions. */
-  readonly largeBytesPerSecond: number;
-}
 
 export type TableHost = WorkerProcess<TableHostOptions, TableCalls>;
 
@@ -23,9 +17,12 @@ export class TableCluster {
   hosts: readonly TableHost[] = [];
   readonly clients: DataClients;
   readonly #run: Run;
+  readonly #program: string;
 
-  constructor(run: Run, largeBytesPerSecond: number) {
+  /** `program` is the path of the compiled `table-host.ts`. */
+  constructor(run: Run, program: string, largeBytesPerSecond: number) {
     this.#run = run;
+    this.#program = program;
     this.clients = new DataClients({
       stores: () => this.hosts.map(storeOf),
       limits: tableLimits,
@@ -37,11 +34,11 @@ export class TableCluster {
     run.defer(() => this.clients.stop());
   }
 
-  /** Resolves when the new hosts have opened the table. Their data is in the run's directory by default. */
-  async startHosts(ids: readonly string[], options: Omit<TableHostOptions, 'id' | 'dataDir'>, folder = '') {
+  /** Resolves when the new hosts have opened the table. */
+  async startHosts(ids: readonly string[], options: Omit<TableHostOptions, 'id' | 'dataDir'>) {
     const hosts = ids.map((id): TableHost => {
-      const own = { ...options, id, dataDir: this.#run.path(folder, id) };
-      return this.#run.addWorker(id, { path: TABLE_WORKER, options: own });
+      const own = { ...options, id, dataDir: this.#run.path(id) };
+      return this.#run.addWorker(id, { path: this.#program, options: own });
     });
     await Promise.all(hosts.map((host) => host.start()));
     return hosts;
@@ -49,10 +46,6 @@ export class TableCluster {
 
   anyHost(): TableHost {
     return this.#run.random.pick(this.hosts);
-  }
-
-  onAll(act: (host: TableHost) => Promise<void>): Promise<unknown> {
-    return Promise.all(this.hosts.map(act));
   }
 
   /** Repeats a call at random hosts until it succeeds with an answer that satisfies `isReached`. */
@@ -68,17 +61,16 @@ export class TableCluster {
     });
   }
 
-  get faults(): FaultSeries<TableHost> {
-    const { kill, shutDown, pause, cut } = workerFaults;
-    return {
+  /** Kills a random host, and starts it again at once. */
+  crash(): Promise<void> {
+    return this.#run.injectFault<TableHost>({
       random: this.#run.random,
-      faults: { kill, close: shutDown, stop: pause, cut },
-      mix: ['kill', 'close', 'stop', 'stop', 'cut', 'cut'],
-      maxPauseMs: 4000,
-      maxFaultMs: 3000,
+      faults: { kill: workerFaults.kill },
+      maxPauseMs: 0,
+      maxFaultMs: 0,
       pickTarget: () => this.anyHost(),
       describeProgress: () => `${this.clients.counts.ok} calls`,
-    };
+    });
   }
 }
 

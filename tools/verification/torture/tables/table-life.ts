@@ -4,18 +4,30 @@
  * documented calls. The history of each key must be linearizable from the first host to the last.
  */
 
+import { pathToFileURL } from 'node:url';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import type { TablesStatus } from '../../../../runtime/tables/tables-status.ts';
+import { TABLE_WORKER } from '../../../build/built-program.ts';
 import { describeData } from '../data-clients.ts';
-import { drive, type Run, type TortureTest } from '../driver.ts';
+import { drive, type Run, type RunOptions, type TortureTest } from '../driver.ts';
 import { eventually } from '../eventually.ts';
 import { buildReleasedProgram, NODE_ENTRY_POINT } from '../released-program.ts';
-import { TableCluster, type TableHost, type TableRunOptions } from './table-cluster.ts';
+import { TableCluster, type TableHost } from './table-cluster.ts';
 import type { TableHostOptions } from './table-host.ts';
 
-export interface TableLifeOptions extends TableRunOptions {
+export interface TableLifeOptions extends RunOptions {
+  /** As in DataClientsOptions. */
+  readonly largeBytesPerSecond: number;
   /** The commit, or an archive of it, with which the first hosts start. Null: there is no upgrade. */
   readonly from: string | null;
+  /** The path of the hosts' program, for a test that injects a bug. Default: this build's. */
+  readonly program?: string;
+}
+
+interface Release {
+  /** The path of its `raftchart/node`. */
+  readonly library: string;
+  readonly losesLargeValues: boolean;
 }
 
 const ORIGINAL = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'] as const;
@@ -34,9 +46,19 @@ const CRASH_INTERVAL_MS = 20_000;
 export const tableLife = (options: TableLifeOptions) =>
   drive(options, async (run) => {
     const { from } = options;
-    const released = from && (await buildReleasedProgram(from, run.path('release'), NODE_ENTRY_POINT));
-    return new TableLifeTest(run, options, await freePortRun(NAMES.length), released);
+    const release = from === null ? null : await buildRelease(from, run.path('release'));
+    return new TableLifeTest(run, options, await freePortRun(NAMES.length), release);
   });
+
+/**
+ * The release with table version 1 (commit 22528746) drops large calls between hosts. Large values also
+ * make it split shards, and it then loses keys of a change that a split separates. The later releases have
+ * neither bug, and only they export `tablesStatus`.
+ */
+async function buildRelease(source: string, directory: string): Promise<Release> {
+  const library = await buildReleasedProgram(source, directory, NODE_ENTRY_POINT);
+  return { library, losesLargeValues: !('tablesStatus' in (await import(pathToFileURL(library).href))) };
+}
 
 class TableLifeTest implements TortureTest<unknown> {
   readonly #run: Run;
@@ -47,13 +69,13 @@ class TableLifeTest implements TortureTest<unknown> {
   /** The path of the previous release's library, until all hosts are upgraded. */
   #released: string | null;
 
-  constructor(run: Run, options: TableLifeOptions, firstPort: number, released: string | null) {
+  constructor(run: Run, options: TableLifeOptions, firstPort: number, release: Release | null) {
     this.#run = run;
     this.#options = options;
     this.#firstPort = firstPort;
-    this.#released = released;
-    // The previous release loses large values, and keys that a split separates, so it gets neither.
-    this.#cluster = new TableCluster(run, released === null ? options.largeBytesPerSecond : 0);
+    this.#released = release?.library ?? null;
+    const { program = TABLE_WORKER, largeBytesPerSecond } = options;
+    this.#cluster = new TableCluster(run, program, release?.losesLargeValues ? 0 : largeBytesPerSecond);
   }
 
   async start(): Promise<void> {
@@ -90,13 +112,12 @@ class TableLifeTest implements TortureTest<unknown> {
     const run = this.#run;
     const stageMs = this.#options.forMs / STAGES;
     const endMs = performance.now() + stageMs;
-    const crash = () => run.injectFault({ ...this.#cluster.faults, maxFaultMs: 0 }, 'kill');
     await work();
     // On a slow machine the work takes up the whole stage, and no host would ever crash.
-    if (hasCrashes && stageMs >= CRASH_INTERVAL_MS) await crash();
+    if (hasCrashes && stageMs >= CRASH_INTERVAL_MS) await this.#cluster.crash();
     while (performance.now() < endMs) {
       await run.pause(Math.min(endMs - performance.now(), CRASH_INTERVAL_MS * run.random.fraction()));
-      if (hasCrashes && performance.now() < endMs) await crash();
+      if (hasCrashes && performance.now() < endMs) await this.#cluster.crash();
     }
   }
 
@@ -184,7 +205,7 @@ class TableLifeTest implements TortureTest<unknown> {
     const file = this.#run.path('final.table');
     await this.#run.step('Stopping the clients', () => clients.stop());
     await this.#operate('Taking the last backup', (host) => host.call('backUp', file));
-    await this.#cluster.onAll(({ name }) => this.#forget(name).kill());
+    await Promise.all(this.#cluster.hosts.map(({ name }) => this.#forget(name).kill()));
     await this.#run.step('Restoring it into a new cluster', async () => {
       await this.#add(RESTORED, { clusterToken: 'restored tables', restoresFrom: file });
       await clients.compareAll();

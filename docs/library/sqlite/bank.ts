@@ -17,10 +17,11 @@ export const bank: Definition = {
     ) STRICT`,
   commands: {
     openAccount(sql, name, balance) {
-      sql('INSERT INTO accounts VALUES (?, ?)', name, balance);
+      sql('INSERT INTO accounts (name, balance) VALUES (?, ?)', name, balance);
     },
     transfer(sql, payer, payee, amount, memo) {
-      sql('INSERT INTO transfers VALUES (NULL, ?, ?, ?, ?)', payer, payee, amount, memo);
+      const insert = 'INSERT INTO transfers (payer, payee, amount, memo) VALUES (?, ?, ?, ?)';
+      sql(insert, payer, payee, amount, memo);
       sql('UPDATE accounts SET balance = balance + ? WHERE name = ?', amount, payee);
       sql('UPDATE accounts SET balance = balance - ? WHERE name = ?', amount, payer);
     },

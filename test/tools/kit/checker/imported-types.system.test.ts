@@ -120,3 +120,14 @@ it('an actor without input is not safe if the type of its input cannot be read',
 
   expect(text).toMatch(/^NO VIOLATION FOUND in a sample\n.*cannot read the type of its input/s);
 });
+
+it('a union with AnyEventObject is checked like a chart without types', () => {
+  const open = setup({ types: { events: {} as { type: 'Go' } | xstate.AnyEventObject } }).createMachine({
+    ...harm,
+    on: { Go: {} },
+  });
+
+  const text = verdictOf(system({ actors: { open }, never: { harm: (now) => now.open.matches('harmed') } }));
+
+  expect(text).toMatch(/^SAFE/);
+});

@@ -101,6 +101,8 @@ export function eventTypesIn(checker: ts.TypeChecker, union: ts.Type): readonly 
   });
   // `{ type: string }` alone says nothing about the events.
   if (declared.every(({ name }) => name.flags & (ts.TypeFlags.String | ts.TypeFlags.Any))) return [];
+  // With XState's type of all events, a chart opts out of types, so its events are those that it handles.
+  if (declared.some(({ type }) => /^(Any)?EventObject$/.test(type.aliasSymbol?.name ?? ''))) return [];
   return declared.map(({ name, type }) => {
     if (name.isStringLiteral()) return { name: name.value, type };
     const { texts = ['other'] } = name as Partial<ts.TemplateLiteralType>;

@@ -1,6 +1,6 @@
 /** The generated actor: queue, timers, storage and invoked work. */
 
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as xstate from 'xstate';
 import { assign, createMachine, emit, sendTo, spawnChild, stopChild } from 'xstate';
 import { createActor, type Port } from '../../../../tools/kit/generator/templates/actor.ts';
@@ -336,7 +336,9 @@ describe('with save', () => {
     expect(saved.at(-1)).toEqual({ seen: ['xstate.error.actor.line'] });
   });
 
-  it('what work sends or throws at once arrives, although the chart has left it meanwhile', async () => {
+  it('work that the chart has left meanwhile still responds, and its error is only logged', async () => {
+    const logged = vi.spyOn(console, 'error').mockReturnValue();
+    onTestFinished(() => logged.mockRestore());
     const src = xstate.fromCallback(({ sendBack, receive }) => {
       for (const type of ['Opened', 'Job']) sendBack({ type });
       receive(() => {
@@ -351,7 +353,8 @@ describe('with save', () => {
 
     const saved = await savedBy(noting({ initial: 'open', states: { open, left: {} } }));
 
-    expect(saved.at(-1)).toEqual({ seen: ['Job', 'xstate.error.actor.line'] });
+    expect(saved.at(-1)).toEqual({ seen: ['Job'] });
+    expect(logged.mock.calls).toEqual([[expect.stringContaining("'line'"), new Error('The line is dead.')]]);
   });
 
   it('an observable that gives a value while it starts is unsubscribed', async () => {

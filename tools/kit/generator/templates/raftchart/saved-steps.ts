@@ -128,9 +128,8 @@ export function holdWork(actor: LiveActor, steps: SavedSteps): void {
     }
     if (actual === before) return;
     if (shown().status === 'active') send({ type: CHANGED, actual } as EventObject);
-    // As in XState, the parent learns of an error even after it has left the child, as in a cleanup.
-    else if (actual.status === 'error')
-      actor._parent?.send({ type: `xstate.error.actor.${actor.id}`, error: actual.error, actorId: actor.id });
+    // The chart has left this child. It would fail for want of an `onError`, or blame the next child.
+    else if (actual.status === 'error') console.error(`The stopped actor '${actor.id}' threw:`, actual.error);
   };
   // The calls take turns, as in a mailbox, because an observable may give values while it starts.
   const call = (code: Call) => {

@@ -177,18 +177,48 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
     ]);
   });
 
-  it('that renames their state go on if the invokes get their former ids', async () => {
-    const deploy = await renaming([legal, finance], [finance, legal]);
+  const named = (...names: string[]) => names.map((systemId) => invokeOf(systemId, { systemId }));
+  const pinned = [invokeOf('finance', { id: '1.m.asking' }), invokeOf('legal', { id: '0.m.asking' })];
 
-    const pinned = [invokeOf('finance', { id: '1.m.asking' }), invokeOf('legal', { id: '0.m.asking' })];
+  it.each([
+    ['reorders invokes with former ids', 'review', [legal, finance], pinned],
+    ['removes one of two invokes with former ids', 'review', [legal, finance], pinned.slice(0, 1)],
+    ['reorders invokes with systemIds', 'review', named('legal', 'finance'), named('finance', 'legal')],
+    ['renames their state and replaces the first', 'asking', named('a', 'b'), named('c', 'b')],
+    ['renames their state and replaces the last', 'asking', named('a', 'b'), named('a', 'c')],
+  ])('that %s are refused with the advice to rename', async (_, state, before, after) => {
+    const deploy = await startWith([state, before]);
 
-    expect(await deploy('review', pinned, movedTo('review', 3))).toEqual(
-      twice({ '0.m.asking': 'legal', '1.m.asking': 'finance' }),
+    await expect(deploy('review', after, movedTo('review', 2))).rejects.toThrow(`renamed: { "0.m.${state}"`);
+  });
+
+  it.each([
+    ['of an only child, and renames its state', 'asking', ['a'], ['x']],
+    ['of both', 'review', ['a', 'b'], ['x', 'y']],
+  ])('that edits the systemId %s go on', async (_, state, before, after) => {
+    const deploy = await startWith([state, named(...before)]);
+
+    expect(await deploy('review', named(...after), movedTo('review', 2))).toEqual([
+      Object.fromEntries(before.map((input, at) => [`${at}.m.review`, input])),
+    ]);
+  });
+
+  it.each([
+    ['stays inline', child],
+    ['gets a name', 'child'],
+  ])('that moves an inline source, which %s, go on with the advice', async (_, src) => {
+    const [before, after] = [child, src].map((src) => [legal, finance].map((one) => ({ ...one, src })));
+    const deploy = await renaming(before as object[], after);
+    const read = (renamed?: object) => deploy('review', after as object[], movedTo('review', 3, renamed));
+    await expect(read()).rejects.toThrow('renamed: { "0.m.asking": "<new id>", "1.m.asking": "<new id>" }');
+
+    expect(await read({ '0.m.asking': '0.m.review', '1.m.asking': '1.m.review' })).toEqual(
+      twice({ '0.m.review': 'legal', '1.m.review': 'finance' }),
     );
   });
 
   it('that renames their state go on if the invokes have a systemId', async () => {
-    const invokes = ['legal', 'finance'].map((systemId) => invokeOf(systemId, { systemId }));
+    const invokes = named('legal', 'finance');
     const deploy = await renaming(invokes, invokes.toReversed());
 
     expect(await deploy('review', invokes.toReversed(), movedTo('review', 2))).toEqual(
@@ -215,7 +245,7 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
 
     const deployed = deploy('review', [legal, finance, other], movedTo('review', 3, renamed));
 
-    await expect(deployed).rejects.toThrow('no unused id of an invoke of "child"');
+    await expect(deployed).rejects.toThrow(/the unused ids that fit it .*"1.m.review"]/);
   });
 });
 
@@ -245,6 +275,54 @@ describe('the advice of a refusal works for', () => {
     const fixed = deploy(job, { version: 2, migrate: (stored) => ({ ...stored, renamed: { own: null } }) });
 
     expect((await fixed.send('a', look)).children).toEqual({});
+  });
+
+  it('an invoked child whose logic is of another kind now', async () => {
+    const cluster = await startCluster();
+    const states = { open: { invoke: { id: 'own', src: 'job' } }, plain: {} };
+    const deploy = (job: unknown, options?: ActorsOptions) =>
+      openActors(cluster, chart({ id: 'm', initial: 'open', states }, { job }), options);
+    await deploy(fromPromise(async () => {})).start('a');
+    await expect(deploy(timed).send('a', look)).rejects.toThrow('null } and move the actor to a state');
+
+    const migrate = () => ({ value: 'plain', context: {}, renamed: { own: null } });
+
+    expect((await deploy(timed, { version: 2, migrate }).send('a', look)).value).toBe('plain');
+  });
+
+  it('an ended child that the context refers to, whose logic is removed', async () => {
+    const cluster = await startCluster();
+    const done = chart({ initial: 'over', states: { over: { type: 'final' } } });
+    const context = ({ spawn }: { spawn(src: string, options: object): unknown }) => ({
+      ref: spawn('done', { id: 'own' }),
+    });
+    await openActors(cluster, chart({ id: 'm', context }, { done })).start('a');
+    const deploy = (options?: ActorsOptions) => openActors(cluster, chart({ id: 'm' }), options);
+    await expect(deploy().send('a', look)).rejects.toThrow(/Put the former logic back.*"own": null }\./);
+
+    const fixed = deploy({ version: 2, migrate: (stored) => ({ ...stored, renamed: { own: null } }) });
+
+    expect((await fixed.send('a', look)).children).toEqual({});
+  });
+
+  it('a pending inline promise whose state is renamed', async () => {
+    const cluster = await startCluster();
+    const invoke = { src: fromPromise(async () => {}), onDone: 'over' };
+    const deploy = (state: string, options?: ActorsOptions) =>
+      openActors(
+        cluster,
+        chart({ id: 'm', initial: state, states: { [state]: { invoke }, over: {} } }),
+        options,
+      );
+    const movedWith = (renamed = {}) =>
+      deploy('new', { version: 2, migrate: ({ context }) => ({ value: 'new', context, renamed }) });
+    await deploy('old').start('a');
+    await expect(movedWith().send('a', look)).rejects.toThrow('renamed: { "0.m.old": "<new id>" }');
+
+    const fixed = movedWith({ '0.m.old': '0.m.new' });
+    startWorker(fixed);
+
+    await expect.poll(async () => (await fixed.getSnapshot('a'))?.value).toBe('over');
   });
 
   it('a new invoke, which later actors have started', async () => {
@@ -281,10 +359,49 @@ describe('the advice of a refusal works for', () => {
     await expect(deploy('new').send('a', look)).rejects.toThrow(`"${timer(3, 'old.a')}": "<new id>"`);
     const renamed = Object.fromEntries([3, 9].map((days) => [timer(days, 'old.a'), timer(days, 'new.a')]));
     const mistyped = { ...renamed, [timer(3, 'old.b')]: 'typo' };
-    await expect(deploy('new', mistyped).send('a', look)).rejects.toThrow('no unused id of a timer');
+    await expect(deploy('new', mistyped).send('a', look)).rejects.toThrow('to "typo", but the unused ids');
 
     await cluster.advance(2 * DAY_MS);
 
     expect((await deploy('new', renamed).send('a', look)).value).toEqual({ a: 'waiting', b: 'over' });
+  });
+});
+
+describe('a timer goes where migrate says,', () => {
+  const names = ['p', 'q', 'r'];
+  const timerOf = (name: string) => `xstate.after.${3 * DAY_MS}.${name}`;
+
+  /** The timer of `first` starts on day 0, and the other on day 2. Returns who is late on day 3.5. */
+  async function lateRegions(ids: string[], renamed: Record<string, string | null>) {
+    const cluster = await startCluster();
+    const deploy = ([first, second]: string[], options?: ActorsOptions) => {
+      const region = (id?: string, on = {}) => ({
+        initial: 'waiting',
+        states: { waiting: { id, on, after: { [3 * DAY_MS]: 'late' } }, late: {} },
+      });
+      const again = { target: 'waiting', reenter: true };
+      const states = { first: region(first), second: region(second, { again }) };
+      return openActors(cluster, chart({ id: 'm', type: 'parallel', states }), options);
+    };
+    await deploy(names).start('a');
+    await cluster.advance(2 * DAY_MS);
+    await deploy(names).send('a', { type: 'again' });
+    const deployed = deploy(ids, { version: 2, migrate: (stored) => ({ ...stored, renamed }) });
+    await deployed.send('a', { type: 'look' });
+    await cluster.advance(1.5 * DAY_MS);
+    const { value } = await deployed.send('a', { type: 'look' });
+    return Object.keys(value).filter((region) => value[region] === 'late');
+  }
+
+  const pairs = names.flatMap((one) => names.filter((other) => other !== one).map((other) => [one, other]));
+
+  it.each(pairs)('if the states p and q become %s and %s', async (first, second) => {
+    const renamed = { [timerOf('p')]: timerOf(first), [timerOf('q')]: timerOf(second) };
+
+    expect(await lateRegions([first, second], renamed)).toEqual(['first']);
+  });
+
+  it('so null starts it anew if its state still has the after', async () => {
+    expect(await lateRegions(names, { [timerOf('p')]: null })).toEqual([]);
   });
 });

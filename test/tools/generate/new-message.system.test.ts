@@ -108,7 +108,7 @@ it('the new message is neither sent nor accepted before its version', async () =
 
 it('a message without a term is refused at its declaration, not in the rules that read it', () => {
   const text = readFileSync(join(repository, 'spec/messages.ts'), 'utf8');
-  const edited = text.replace(/(interface TimeoutNowRequest [^}]*?)  readonly term: Term;\n/, '$1');
+  const edited = text.replace(/(interface TimeoutNowRequest [^}]*?) {2}readonly term: Term;\n/, '$1');
   const line = text.slice(0, text.indexOf('interface TimeoutNowRequest')).split('\n').length;
   const refusals = new Refusals();
 

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
 import { actorStore, openActors } from '../../../../runtime/entry-points/actors.ts';
+import { onDisk, SessionMachine } from '../../../../runtime/entry-points/node.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
@@ -16,7 +17,6 @@ import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts
 import { historyKeepers } from '../../../../runtime/node/data-directory/history-keeper.ts';
 import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
-import { onDisk, SessionMachine } from '../../../../runtime/entry-points/node.ts';
 import { ApiServer } from '../../../../runtime/server/api/api-server.ts';
 import { raftBackend } from '../../../../runtime/server/raft-backend.ts';
 import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';

@@ -178,18 +178,21 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
   });
 
   const named = (...names: string[]) => names.map((systemId) => invokeOf(systemId, { systemId }));
+  const inline = [legal, finance].map((invoke) => ({ ...invoke, src: child }));
   const pinned = [invokeOf('finance', { id: '1.m.asking' }), invokeOf('legal', { id: '0.m.asking' })];
 
   it.each([
     ['reorders invokes with former ids', 'review', [legal, finance], pinned],
     ['removes one of two invokes with former ids', 'review', [legal, finance], pinned.slice(0, 1)],
-    ['reorders invokes with systemIds', 'review', named('legal', 'finance'), named('finance', 'legal')],
+    ['removes the first of two inline invokes', 'review', inline, inline.slice(1)],
     ['renames their state and replaces the first', 'asking', named('a', 'b'), named('c', 'b')],
     ['renames their state and replaces the last', 'asking', named('a', 'b'), named('a', 'c')],
   ])('that %s are refused with the advice to rename', async (_, state, before, after) => {
     const deploy = await startWith([state, before]);
 
-    await expect(deploy('review', after, movedTo('review', 2))).rejects.toThrow(`renamed: { "0.m.${state}"`);
+    await expect(deploy('review', after, movedTo('review', 2))).rejects.toThrow(
+      new RegExp(`renamed: { "[01].m.${state}"`),
+    );
   });
 
   it.each([
@@ -225,6 +228,18 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
       twice({ '0.m.review': 'finance', '1.m.review': 'legal' }),
     );
   });
+
+  it.each([undefined, { '0.m.s': '1.m.s', '1.m.s': '0.m.s' }])(
+    'that reorders invokes with systemIds go on, with renamed: %j',
+    async (renamed) => {
+      const invokes = named('legal', 'finance');
+      const deploy = await startWith(['s', invokes], ['s', invokes.toReversed()]);
+
+      expect(await deploy('s', invokes.toReversed(), movedTo('s', 2, renamed))).toEqual(
+        twice({ '0.m.s': 'finance', '1.m.s': 'legal' }),
+      );
+    },
+  );
 
   it('that shifts the ids without a higher version are told apart by their children', async () => {
     const deploy = await startWith(['s', [legal, finance, other]], ['s', [other, finance]]);

@@ -5,6 +5,7 @@ import {
   type AnyActorRef,
   type AnyStateMachine,
   createMachine,
+  forwardTo,
   fromPromise,
   raise,
   sendTo,
@@ -179,11 +180,13 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
 
   const named = (...names: string[]) => names.map((systemId) => invokeOf(systemId, { systemId }));
   const inline = [legal, finance].map((invoke) => ({ ...invoke, src: child }));
+  const inlineWithIds = inline.map((invoke, at) => ({ ...invoke, id: `${at}.m.review` }));
   const pinned = [invokeOf('finance', { id: '1.m.asking' }), invokeOf('legal', { id: '0.m.asking' })];
 
   it.each([
     ['reorders invokes with former ids', 'review', [legal, finance], pinned],
     ['removes one of two invokes with former ids', 'review', [legal, finance], pinned.slice(0, 1)],
+    ['reorders inline invokes with ids', 'review', inlineWithIds, inlineWithIds.toReversed()],
     ['removes the first of two inline invokes', 'review', inline, inline.slice(1)],
     ['renames their state and replaces the first', 'asking', named('a', 'b'), named('c', 'b')],
     ['renames their state and replaces the last', 'asking', named('a', 'b'), named('a', 'c')],
@@ -419,4 +422,25 @@ describe('a timer goes where migrate says,', () => {
   it('so null starts it anew if its state still has the after', async () => {
     expect(await lateRegions(names, { [timerOf('p')]: null })).toEqual([]);
   });
+});
+
+it('an actor goes on if a substate invokes the systemId of a child that has finished', async () => {
+  const approval = chart({
+    initial: 'open',
+    states: { open: { on: { yes: 'given' } }, given: { type: 'final' } },
+  });
+  const invoke = { src: 'approval', systemId: 'approver' };
+  const asking = {
+    invoke: { ...invoke, id: 'first', onDone: '.again' },
+    initial: 'once',
+    states: { once: { on: { yes: { actions: forwardTo('first') } } }, again: { invoke } },
+  };
+  const orders = openActors(
+    await startCluster(),
+    chart({ id: 'm', initial: 'asking', states: { asking } }, { approval }),
+  );
+  await orders.start('a');
+  await orders.send('a', { type: 'yes' });
+
+  expect((await orders.send('a', { type: 'look' })).value).toEqual({ asking: 'again' });
 });

@@ -92,3 +92,9 @@ it('a transition that no run took is named with what it does', () => {
   expect(found).toMatchObject([{ name }]);
   expect(found[0]?.lines[0]).toContain('goes to follower and runs forgetLeader: "A server without a vote');
 });
+
+it('a transition that only ignores an event needs no entry', () => {
+  const acting = searchedBranches.filter(({ target, actions }) => target !== null || actions.length > 0);
+
+  expect(unchecked(acting)).toEqual([]);
+});

@@ -97,10 +97,12 @@ function unitOf(branch: Branch, taken: ReadonlySet<number>): CodeUnit {
     ...actions.map((name) => `runs ${name}`),
   ];
   const gap = `No run took this transition, which ${effect.join(' and ') || 'does nothing'}: "${why}"`;
+  // Ignoring an event is like losing it. The conditions in its guard are probed as functions.
+  const onlyIgnores = effect.length === 0 && !looksAgain;
   return {
     name: nameOfBranch(branch),
     digest: digestOf(JSON.stringify([target, reenter, actions, looksAgain])),
-    gaps: taken.has(number) ? [] : [gap],
+    gaps: taken.has(number) || onlyIgnores ? [] : [gap],
   };
 }
 

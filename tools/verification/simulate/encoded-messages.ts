@@ -1,12 +1,12 @@
 /**
- * Passes messages through the real codec: all of them if the plan says so, and otherwise a sample, to check
- * that they round-trip.
+ * Passes messages through the real codec: all of them if the plan says so or the cluster version is an older
+ * one, and otherwise a sample, to check that they round-trip.
  */
 
 import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { isMessageRefusal } from '../../../generated/messages/message-refusal.ts';
-import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
-import type { PeerMessage } from '../../../generated/vocabulary.ts';
+import { createPeerCodec, MESSAGE_LAYOUTS, type PeerCodec } from '../../../generated/messages/peer-codec.ts';
+import type { NodeId, PeerMessage } from '../../../generated/vocabulary.ts';
 import { crc32 } from '../../../runtime/base/checksum.ts';
 import type { World } from './world.ts';
 
@@ -19,20 +19,31 @@ export interface MessageInTransit {
   /** Null if the receiver gets the message itself, without the codec. */
   readonly bytes: Uint8Array | null;
   readonly isSample: boolean;
+  /** True if its sender did not know the latest cluster version yet. */
+  readonly isOlder?: true;
 }
 
 export class EncodedMessages {
   readonly #world: World;
   readonly #codec = createPeerCodec(crc32);
+  /** Null if the cluster starts at the latest version. */
+  readonly #olderCodec: PeerCodec | null;
+  /** The servers that have learned of the latest version. */
+  readonly #raised = new Set<NodeId>();
   readonly #writer = new ByteWriter();
   #count = 0;
 
   constructor(world: World) {
     this.#world = world;
+    const layout = MESSAGE_LAYOUTS.find(({ since }) => since === world.plan.upgrade?.from);
+    this.#olderCodec = layout?.createCodec(crc32) ?? null;
   }
 
   /** Encodes the message when it is sent, because its sender may change it or crash later. */
   encode(message: PeerMessage): MessageInTransit {
+    const older = this.#olderCodecOf(message.from);
+    if (older !== null)
+      return { message, bytes: this.#bytesOf(message, older), isSample: false, isOlder: true };
     this.#count += 1;
     const isSample = this.#count % sampled === 0;
     if (this.#world.plan.encoded) return { message, bytes: this.#bytesOf(message), isSample };
@@ -40,22 +51,32 @@ export class EncodedMessages {
     return { message, bytes: null, isSample };
   }
 
-  /** Returns the message as its receiver decodes it. */
-  decode({ message, bytes, isSample }: MessageInTransit): PeerMessage {
+  /** Returns the message as its receiver decodes it. Null if the sender's version has no such message. */
+  decode({ message, bytes, isSample, isOlder }: MessageInTransit, to: NodeId): PeerMessage | null {
+    if (!isOlder) this.#raised.add(to);
     if (bytes === null) return message;
+    if (bytes.length === 0) return null;
+    if (isOlder) return this.#decoded(bytes, message, this.#olderCodec as PeerCodec);
     const decoded = this.#decoded(bytes, message);
     if (isSample) this.#compare(message, decoded);
     return decoded;
   }
 
-  #bytesOf(message: PeerMessage): Uint8Array {
+  /** Null if the sender knows the latest version. */
+  #olderCodecOf(sender: NodeId): PeerCodec | null {
+    const { plan, timeline } = this.#world;
+    if (this.#raised.size === 0 && timeline.tick >= (plan.upgrade?.atTick ?? 0)) this.#raised.add(sender);
+    return this.#raised.has(sender) ? null : this.#olderCodec;
+  }
+
+  #bytesOf(message: PeerMessage, codec = this.#codec): Uint8Array {
     this.#writer.reset();
-    this.#codec.encodePeerMessage(message, this.#writer);
+    codec.encodePeerMessage(message, this.#writer);
     return this.#writer.bytes().slice();
   }
 
-  #decoded(bytes: Uint8Array, message: PeerMessage): PeerMessage {
-    const decoded = this.#codec.decodePeerMessage(bytes, 0, bytes.length);
+  #decoded(bytes: Uint8Array, message: PeerMessage, codec = this.#codec): PeerMessage {
+    const decoded = codec.decodePeerMessage(bytes, 0, bytes.length);
     if (!isMessageRefusal(decoded)) return decoded;
     this.#world.fail('codec', message.from, `${message.type}: ${decoded.reason} at ${decoded.field}.`);
     return message;

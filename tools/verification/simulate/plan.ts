@@ -3,6 +3,7 @@
  * fault schedule.
  */
 
+import { MESSAGE_LAYOUTS } from '../../../generated/messages/peer-codec.ts';
 import type { CompactionLimits, FlowLimits } from '../../../generated/vocabulary.ts';
 import type { LeaseReads } from '../../../runtime/raft/requests/lease-reads.ts';
 import { SeededRandom } from '../../lib/seeded-random.ts';
@@ -120,6 +121,11 @@ export interface Plan {
   readonly sizes?: SizePlan;
   /** True if all messages pass through the codec, which doubles the CPU time of a run. */
   readonly encoded: boolean;
+  /**
+   * Absent in most seeds: then the cluster has the latest version. Otherwise it starts at the version `from`.
+   * At `atTick`, the next server that sends learns of the latest one, and the others learn it from messages.
+   */
+  readonly upgrade?: { readonly from: number; readonly atTick: number };
   /** True if a server runs its deferred work after every event instead of once per tick. */
   readonly eagerTurns: boolean;
   readonly faultRates: FaultRates;
@@ -192,9 +198,10 @@ const mostServers = 7;
 export function drawPlan(seed: number, ticks: number, limits: PlanLimits = {}): Plan {
   const random = new SeededRandom(seed, 'plan');
   const losesDisks = limits.without?.includes('lostDisk') !== true && random.fork('lost').chance(0.125);
-  if (!losesDisks) return drawUsualPlan(random, ticks, limits);
   // A lost disk violates the invariants of a single server, but the cluster must stay safe.
-  const plan = drawUsualPlan(random, ticks, { ...limits, onlyHarm: true });
+  const usual = drawUsualPlan(random, ticks, losesDisks ? { ...limits, onlyHarm: true } : limits);
+  const plan = { ...usual, ...drawUpgrade(random.fork('upgrade'), usual) };
+  if (!losesDisks) return plan;
   const options = { ...plan, servers: plan.servers + plan.spares };
   const lost = drawLostDisks(random.fork('lost disks'), options, firstLostDisk);
   return {
@@ -324,6 +331,12 @@ function drawSizes(random: SeededRandom, { heartbeatIntervalMs }: ScheduleOption
   const requestLimits = { maxRequestBytes, maxOpenBytes: maxRequestBytes * random.pick([1, 3, 100]) };
   const maxBatchBytes = random.pick([0, maxRequestBytes / 2, maxRequestBytes, 3 * maxRequestBytes]);
   return { sizes: { maxBatchBytes, requestLimits, burstTicks: random.pick([1, 4 * heartbeatIntervalMs]) } };
+}
+
+function drawUpgrade(random: SeededRandom, { electionTimeoutMs }: Plan): Pick<Plan, 'upgrade'> {
+  const older = MESSAGE_LAYOUTS.slice(0, -1);
+  if (older.length === 0 || !random.chance(0.25)) return {};
+  return { upgrade: { from: random.pick(older).since, atTick: electionTimeoutMs * random.between(1, 400) } };
 }
 
 /** No command blocks its server for longer than a heartbeat interval, so the leader keeps its leadership. */

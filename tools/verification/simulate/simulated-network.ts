@@ -111,8 +111,9 @@ export class SimulatedNetwork {
   #arrive({ from, target, to, sender, inTransit }: Packet): void {
     // The machine may have been replaced under a new id while the packet was in flight.
     const isCurrent = target.id === to && (sender === null || from.listening === sender);
-    if (target.listening !== null && isCurrent && this.cuts.isOpen(from.number, target.number))
-      target.deliver(this.#encoded.decode(inTransit));
+    const isOpen = target.listening !== null && isCurrent && this.cuts.isOpen(from.number, target.number);
+    const message = isOpen ? this.#encoded.decode(inTransit, to) : null;
+    if (message !== null) target.deliver(message);
     else this.#lose(inTransit.message.from, to, inTransit.message);
   }
 

@@ -45,7 +45,7 @@ export async function simulate(plan: Plan, options: SimulationOptions = {}): Pro
   world.note('end', { steps: watch.steps, digest: watch.digest });
   return {
     seed: plan.seed,
-    failure: world.failure,
+    failure: world.failure && { ...world.failure, seen: world.failure.seen + describeUpgrade(plan) },
     ticks: world.timeline.tick,
     steps: watch.steps,
     commands: applied.count,
@@ -54,6 +54,11 @@ export async function simulate(plan: Plan, options: SimulationOptions = {}): Pro
     history: clients.history.operations,
   };
 }
+
+const describeUpgrade = ({ upgrade }: Plan) =>
+  upgrade
+    ? ` This run starts at cluster version ${upgrade.from}, and raises it at tick ${upgrade.atTick}.`
+    : '';
 
 async function run(world: World, cluster: Cluster): Promise<void> {
   const { servers, clients, nemesis, watch } = cluster;

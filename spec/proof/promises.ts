@@ -26,7 +26,13 @@ const ROUNDING_MS = 0.01;
 
 export interface TimedStep extends Pick<Step, 'state' | 'role'> {
   /** Null if the run has no time. Then every promise is over at once, and no lease is checked. */
-  readonly timing: (Pick<Step, 'event' | 'claims'> & { readonly nowMs: Time }) | null;
+  readonly timing: Timing | null;
+}
+
+interface Timing extends Pick<Step, 'event' | 'claims'> {
+  readonly nowMs: Time;
+  /** The message before its codec has replaced fields by their defaults. Null if it was not encoded. */
+  readonly asSent: ServerMessage | null;
 }
 
 export class Promises {
@@ -65,7 +71,12 @@ export class Promises {
     const event = step.timing?.event;
     if (event?.type !== 'AppendEntriesRequest' && event?.type !== 'InstallSnapshotRequest') return;
     if (event.term !== term(n)) return;
-    actions.hear(n, event.leaseWish !== 'no');
+    const sent = (step.timing?.asSent ?? event) as typeof event;
+    // As in `checkRequest`, few runs would show the harm.
+    need('a request for a promise arrives as one', sent.leaseWish !== 'yes' || event.leaseWish !== 'no');
+    // An older cluster version delivers a 'no' as 'unknown'. The leader takes no lease from the response, so
+    // it is no promise, and the server may act on the 'no' that it reads once the version has risen.
+    actions.hear(n, event.leaseWish !== 'no' && sent.leaseWish !== 'no');
     this.leaveHearing(n, step);
   }
 

@@ -4,7 +4,9 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { join } from 'node:path';
 import { repository } from '../../build/repository.ts';
 import { BundledSource } from '../../generate/bundled-source.ts';
-import { translate } from '../../generate/generate.ts';
+import { emitCodec } from '../../generate/codec/emit-codec.ts';
+import { emitEventFields } from '../../generate/emit/emit-event-fields.ts';
+import { type Emitter, translate } from '../../generate/generate.ts';
 import type { GeneratedFile } from '../../generate/printer.ts';
 import { ChartRefused } from '../../generate/refusal.ts';
 import { SpecSource } from '../../generate/spec-source.ts';
@@ -80,11 +82,16 @@ async function translatedCopy(
     for (const [path, text] of Object.entries(texts)) {
       if (path.startsWith('spec/')) writeFileSync(join(copy, path), text);
     }
-    return await translate(sourceIn(copy, root, texts));
+    return await translate(sourceIn(copy, root, texts), 'spec/messages.ts' in texts ? [emitMessages] : []);
   } finally {
     rmSync(copy, { recursive: true });
   }
 }
+
+const emitMessages: Emitter = async (source, charts) => [
+  ...emitCodec(source),
+  emitEventFields(source, charts),
+];
 
 const isText = (path: string) => !path.endsWith('tsconfig.json');
 

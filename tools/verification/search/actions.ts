@@ -60,6 +60,8 @@ export type ServerAction =
 export type Action =
   | ServerAction
   | { readonly kind: 'time'; readonly ms: number }
+  /** One server learns of a later cluster version. The others learn it from messages. */
+  | { readonly kind: 'raise'; readonly first: number; readonly version: number }
   /** All messages in flight are lost. */
   | { readonly kind: 'loss' };
 

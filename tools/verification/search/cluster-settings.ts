@@ -21,17 +21,21 @@ export interface ClusterSettings {
   readonly clockRates: readonly number[];
   /** Default: a fifth of the election timeout, which is the most that is allowed. */
   readonly heartbeatIntervalMs?: number;
-  readonly limits: Pick<
-    BootImage,
-    'batchLimits' | 'flowLimits' | 'compactionLimits' | 'priorities' | 'leaseLimits'
-  >;
+  readonly limits: SizeLimits & Pick<BootImage, 'priorities' | 'leaseLimits'>;
+  /** The limits of n2 and n4, if they differ: servers need not agree on them. */
+  readonly otherLimits?: SizeLimits | undefined;
+  /** The cluster version at the start. Without one, messages arrive as they were sent, which is faster. */
+  readonly clusterVersion?: number | undefined;
 }
+
+export type SizeLimits = Pick<BootImage, 'batchLimits' | 'flowLimits' | 'compactionLimits'>;
 
 export const nameOfServer = (index: number) => `n${index + 1}` as NodeId;
 export const indexOfServer = (name: string) => Number(name.slice(1)) - 1;
 
-/** The shortest election timeout. */
-export const TIMEOUT_MS = 100;
+/** The shortest election timeout. Without leases, no rule depends on it. */
+export const timeoutMsOf = ({ limits }: Pick<ClusterSettings, 'limits'>) =>
+  limits.leaseLimits?.minimumElectionTimeoutMs ?? 100;
 
 const heartbeatsOf: Readonly<Record<string, number>> = delays.server;
 
@@ -41,12 +45,11 @@ export const serverTimers: readonly string[] = Object.keys(heartbeatsOf).sort(
 );
 
 /** The shortest time until a timer of the server's chart expires. */
-export function shortestLengthMs(
-  { heartbeatIntervalMs = TIMEOUT_MS / 5 }: ClusterSettings,
-  timer: number,
-): number {
+export function shortestLengthMs(settings: ClusterSettings, timer: number): number {
+  const electionTimeoutMs = timeoutMsOf(settings);
+  const { heartbeatIntervalMs = electionTimeoutMs / 5 } = settings;
   const name = serverTimers[timer] as string;
-  const lengths = { electionTimeoutMs: TIMEOUT_MS, heartbeatIntervalMs };
+  const lengths = { electionTimeoutMs, heartbeatIntervalMs };
   const lengthWith = (random: number) =>
     timerLengthMs(name, heartbeatsOf[name] as number, lengths, () => random);
   return Math.min(lengthWith(0), lengthWith(1));

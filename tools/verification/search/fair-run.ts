@@ -154,8 +154,8 @@ class FairRun {
   }
 
   /**
-   * After a commit, the change in progress must end, every member must learn what is committed, and every
-   * client must get a response.
+   * After a commit, the change in progress must end, every member must learn what is committed, every future
+   * voter must be promoted, and every client must get a response.
    */
   #livenessViolationOf(leader: number): string | null {
     for (let count = 0; count < MAX_ROUNDS; count += 1) {
@@ -185,6 +185,10 @@ class FairRun {
     if (late.length > 0) return `${late.join(' and ')} ${late.length === 1 ? 'does' : 'do'} not learn of it`;
     if (configuration.oldVoters.length > 0) return 'the change of members never ends';
     if (!configuration.voters.includes(id)) return 'it is no member any more';
+    const due = others.find(
+      ({ live }) => configuration.futureVoters.includes(live.id) && !live.machineIsBehind,
+    );
+    if (due !== undefined) return `${due.live.id} is never promoted`;
     const outdated = others.find(({ live }) => !sameMembers(live.configuration, configuration));
     if (outdated !== undefined) return `${outdated.live.id} knows other members`;
     const unanswered = servers.find(({ openRequests }) => openRequests.length > 0);

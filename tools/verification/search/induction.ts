@@ -60,7 +60,7 @@ export function testInduction(core: ServerCore, mayContinue: (runs: number) => b
       changes.push(['role', () => Object.assign(server.live, { role: silentRole })]);
     const [field, apply] = random.pick(changes);
     apply();
-    observer.stepped(run, { server, event: NO_EVENT, sent: [], effects: new RunEffects() });
+    observer.stepped(run, { server, event: NO_EVENT, asSent: null, sent: [], effects: new RunEffects() });
     if (observer.brokenLemma !== null) continue;
     kept += 1;
     const violation = violationAfter(FOLLOWING_PHASES);

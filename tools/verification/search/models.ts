@@ -10,9 +10,9 @@ import { quorumModel } from './models/quorum-model.ts';
 import {
   type ModelFinding,
   type ModelOptions,
-  play,
   type RandomModel,
   searchModel,
+  tell,
 } from './models/random-runs.ts';
 import type { ChartName } from './searched-branches.ts';
 
@@ -38,11 +38,12 @@ export function searchModels(charts: readonly ChartName[], options: ModelOptions
 export const searchAdmission = (options: ModelOptions): ModelFinding | null =>
   searchModel(admissionModel, options);
 
-/** Replays the run of a finding, and returns what it breaks now. */
+/** Replays the run of a finding, and returns its lines and what it breaks now. */
 export function replayModel({ model, run, isLemma }: ModelFinding) {
   const all = [...models.map(([, one]) => one), admissionModel, quorumModel];
-  const journal = play(all.find(({ name }) => name === model) as RandomModel<unknown, unknown>, run);
-  return isLemma ? journal.brokenLemma : journal.violation;
+  const replayed = all.find(({ name }) => name === model) as RandomModel<unknown, unknown>;
+  const { journal, lines } = tell(replayed, run, isLemma);
+  return { lines, violation: isLemma ? journal.brokenLemma : journal.violation };
 }
 
 const QUORUM_RUNS = 500;

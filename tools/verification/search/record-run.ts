@@ -1,6 +1,6 @@
 /** Replays a counterexample, and records its trace and the transitions of each step. */
 
-import type { NodeId } from '../../../generated/vocabulary.ts';
+import type { NodeId, ServerMessage } from '../../../generated/vocabulary.ts';
 import type { ServerCore } from '../../../runtime/raft/server-core.ts';
 import { ClusterTrace } from '../../../runtime/raft/trace/cluster-trace.ts';
 import { toBase64 } from '../../trace/base64.ts';
@@ -9,9 +9,10 @@ import { type ObservedStep, Run } from './cluster-run.ts';
 import { nameOfServer } from './cluster-settings.ts';
 import { livenessViolationOf } from './fair-run.ts';
 import { type Finding, LIVENESS } from './finding.ts';
+import type { Sending } from './invented-messages.ts';
 import { LemmaChecker } from './lemma-checker.ts';
 import { RunEffects } from './run-effects.ts';
-import { RunNotes, timeIn } from './run-notes.ts';
+import { describeDecoding, RunNotes, timeIn } from './run-notes.ts';
 import type { SearchedServer } from './searched-server.ts';
 
 /** A step is an action that a server notices. The loss of messages, for example, is none. */
@@ -22,6 +23,8 @@ export interface RecordedRun {
   readonly branches: readonly (readonly number[])[];
   /** For each action, the number of its step, or of the step before it. */
   readonly steps: readonly number[];
+  /** The values of the fields that the diagram omits, one line for each field. */
+  readonly fields: readonly string[];
 }
 
 /** For a liveness violation, the trace also includes the fault-free continuation. */
@@ -44,6 +47,8 @@ class Recording {
   #isOver = false;
   /** The transitions of the current action, up to the violation. */
   #taken: readonly number[] = [];
+  /** False in the continuation of a liveness violation, which the diagram leaves out. */
+  #isDrawn = true;
   #toldMs = 0;
   readonly #file = new ClusterTrace({
     writeLine: (line) => {
@@ -78,15 +83,18 @@ class Recording {
       return branches.length;
     });
     this.#step = branches.length + 1;
+    this.#isDrawn = false;
     if (violation.id === LIVENESS) livenessViolationOf(run);
     const { id, name, server, seen } = violation;
     this.#isOver = false;
     this.#file.add({ kind: 'violation', server, id, text: `${name}: ${seen}` });
-    return { lines: this.#lines, branches, steps };
+    return { lines: this.#lines, branches, steps, fields: this.#notes.describeFields() };
   }
 
   stepped(run: Run, step: ObservedStep): void {
     this.#isNoticed = true;
+    const isDrawn = this.#isDrawn && !this.#isOver;
+    if (isDrawn && step.event !== null) this.#notes.addFields(this.#step, step.event);
     if (!this.#isOver) this.#taken = this.#effects.branches.slice();
     for (const text of this.#notes.afterStep(run, step)) this.#file.add({ kind: 'note', what: 'step', text });
     this.#checker.stepped(run, step);
@@ -97,6 +105,11 @@ class Recording {
   crashed(run: Run, server: SearchedServer): void {
     this.#file.add({ kind: 'crash', server: server.live.id, text: 'crashes' });
     this.#checker.crashed(run, server);
+  }
+
+  decoded(sending: Sending, received: ServerMessage | string): void {
+    const text = describeDecoding(sending, received);
+    if (text !== null) this.#file.add({ kind: 'note', what: 'step', text });
   }
 
   #stayDown(server: number): void {
@@ -132,6 +145,8 @@ class Recording {
 }
 
 function noteBefore(action: Action): string | null {
+  if (action.kind === 'raise')
+    return `${nameOfServer(action.first)} learns of cluster version ${action.version}`;
   if (action.kind === 'invention')
     return `${nameOfServer(action.sender)} has not sent the next message, but the lemmas allow it to`;
   return action.kind === 'arrival' && action.isOld

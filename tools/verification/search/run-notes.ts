@@ -1,17 +1,26 @@
 /** Trace notes for what the messages of a run do not show. */
 
-import type { Configuration, PeerMessage } from '../../../generated/vocabulary.ts';
+import type { Configuration, PeerMessage, ServerMessage } from '../../../generated/vocabulary.ts';
 import { sameMembers } from '../../../spec/properties/cluster-view.ts';
 import { leaseLengthMs } from '../../../spec/rules/leases.ts';
 import { confirmedRound } from '../../../spec/rules/reads.ts';
+import { formatByFields } from '../../trace/format-message.ts';
 import { firstConfiguration, type ObservedStep, type Run } from './cluster-run.ts';
 import { type ClusterSettings, nameOfServer } from './cluster-settings.ts';
+import type { Sending } from './invented-messages.ts';
 import { leads } from './safety-checker.ts';
 import { searchedBranches } from './searched-branches.ts';
 
 type PreVote = Extract<PeerMessage, { readonly type: 'PreVoteResponse' }>;
 
+/** The fields of messages and events that a diagram omits for brevity. A violation may depend on any. */
+const omitted = ['session', 'readRound', 'leaseWish', 'pieceNumber', 'allowsWindow', 'uptimeMs', 'atMs'];
+
+const rounded = (value: unknown) => (typeof value === 'number' ? Number(value.toFixed(3)) : value);
+
 export class RunNotes {
+  /** By field and value, the steps whose event has it. */
+  readonly #fields = new Map<string, Map<unknown, number[]>>();
   /** By the name of the server. */
   readonly #configurations = new Map<string, Configuration>();
 
@@ -27,17 +36,36 @@ export class RunNotes {
       if (message.type === 'PreVoteResponse') notes.push(preVoteText(to, message, branch));
     return notes;
   }
+
+  addFields(step: number, event: NonNullable<ObservedStep['event']>): void {
+    const values = Object.entries(event).filter(([name]) => omitted.includes(name));
+    if (event.type === 'InstallSnapshotRequest')
+      values.push(['chunk', `${event.data.length} of ${event.snapshot.bytes} bytes from ${event.from}`]);
+    for (const [name, value] of values) {
+      const steps = this.#fields.get(name) ?? new Map<unknown, number[]>();
+      this.#fields.set(name, steps.set(value, [...(steps.get(value) ?? []), step]));
+    }
+  }
+
+  /** `  readRound: 0 in steps 6, 8; 1 in step 9`. */
+  describeFields(): readonly string[] {
+    return [...this.#fields].map(([name, values]) => {
+      const texts = [...values].map(([value, steps]) => `${rounded(value)} in ${stepText(steps)}`);
+      return `  ${name}: ${texts.join('; ')}`;
+    });
+  }
 }
 
 /** What a reader must know before the first step: the members, priorities and, with leases, the clocks. */
 export function describeCluster(settings: ClusterSettings): readonly string[] {
-  const { size, firstVoter = 0, clockRates, limits } = settings;
+  const { size, firstVoter = 0, clockRates, limits, clusterVersion } = settings;
   const first = firstConfiguration(settings, firstVoter);
   const names = Array.from({ length: size }, (_, index) => nameOfServer(index));
   const others = names.filter((id) => !first.voters.includes(id) && !first.learners.includes(id));
   const rest = others.length > 0 ? `; not members: ${others.join(' ')}` : '';
   const members = [
     `At the start: ${membersIn(first)}${rest}.`,
+    ...(clusterVersion === undefined ? [] : [`The cluster starts at cluster version ${clusterVersion}.`]),
     ...(limits.priorities ?? []).map(
       ({ id, priority }) => `${id} has priority ${priority}, so leaders with a lower one transfer to it.`,
     ),
@@ -50,6 +78,30 @@ export function describeCluster(settings: ClusterSettings): readonly string[] {
     `Leases are on. ${timeout}.`,
     `A server's clock (\`atMs\` in its events) shows the real time multiplied by: ${rates.join(', ')}.`,
   ];
+}
+
+/** What the codec has done to a message. Null if it arrives as it was sent. */
+export function describeDecoding({ to, message, version }: Sending, received: ServerMessage | string) {
+  const { type, from } = message;
+  if (typeof received === 'string')
+    return `at cluster version ${version}, ${type} of ${from} is lost: ${received}`;
+  const changed = Object.keys(message).filter(
+    (name) => Reflect.get(message, name) !== Reflect.get(received, name),
+  );
+  if (changed.length === 0) return null;
+  const [sent, read] = [message, received].map((one) =>
+    formatByFields({
+      ...Object.fromEntries(changed.map((name) => [name, Reflect.get(one, name)])),
+      type: '',
+    }),
+  );
+  return `cluster version ${version} does not send ${sent}, so ${to} reads the default: ${read}`;
+}
+
+/** `step 3`, `steps 3, 5`. */
+export function stepText(steps: readonly number[]): string {
+  const numbers = [...new Set(steps)].sort((one, other) => one - other);
+  return `step${numbers.length === 1 ? '' : 's'} ${numbers.join(', ')}`;
 }
 
 export function membersIn({ voters, oldVoters, learners }: Configuration): string {

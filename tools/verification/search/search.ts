@@ -9,6 +9,7 @@ import type { CorePaths } from '../../paths/server/core-paths.ts';
 import { listActions } from './actions.ts';
 import { CheckedRuns } from './checked-runs.ts';
 import { Run, type RunContext } from './cluster-run.ts';
+import { clusterVersions } from './cluster-versions.ts';
 import { FeatureCounts } from './feature-counts.ts';
 import {
   checkFailures,
@@ -56,6 +57,8 @@ export interface SearchOptions {
   readonly oldCore?: ServerCore | null;
   /** Runs that have taken one of these transitions are continued more often. Default: the rare ones. */
   readonly affectedBranches?: ReadonlySet<number>;
+  /** True if the edit has changed a message. Then all checked runs and explorations use a codec. */
+  readonly editsMessages?: boolean;
   /** The paths of the model-based tests, which servers follow now and then. */
   readonly paths?: CorePaths;
   /**
@@ -233,9 +236,15 @@ class Search {
     return shorten(finding, (fewer) => repeat(fewer, this.#context));
   }
 
+  /** A report names the cluster version, which would mislead if the violation did not need it. */
+  #withoutVersion(finding: Finding): Finding {
+    const settings = { ...finding.settings, clusterVersion: undefined };
+    return repeat({ ...finding, settings }, this.#context) ?? finding;
+  }
+
   /** A run may spend most of its steps on adding voters. Without them it often needs only its last steps. */
   #simplified(finding: Finding): Finding {
-    const shortest = this.#shortened(finding);
+    const shortest = this.#withoutVersion(this.#shortened(finding));
     const { actions, settings } = shortest;
     if (settings.voters === settings.size) return shortest;
     const allVoters = { ...settings, voters: settings.size, firstVoter: 0 };
@@ -251,12 +260,14 @@ class Search {
     const random = this.#random;
     const known = this.#divergences.draw(0.5, mayInvent) ?? this.#approaches.draw(0.3, mayInvent);
     const { actions, ...round } = known ? this.#remixed(known) : this.#emptyPrefix();
+    // The same divergence may matter only with other limits, for example with leases.
+    const settings =
+      known && random.chance(0.3)
+        ? { ...round.settings, ...drawLimits(random, round.settings.size) }
+        : round.settings;
+    const needsVersion = this.#options.editsMessages && settings.clusterVersion === undefined;
     return {
-      // The same divergence may matter only with other limits, for example with leases.
-      settings:
-        known && random.chance(0.3)
-          ? { ...round.settings, ...drawLimits(random, round.settings.size) }
-          : round.settings,
+      settings: needsVersion ? { ...settings, clusterVersion: random.pick(clusterVersions) } : settings,
       eventMix: { ...round.eventMix, inventions: mayInvent ? random.pick([0, 0.3, 0.6]) : 0 },
       actions: actions.slice(0, Math.max(0, actions.length - random.pick([0, 0, 1, 4, 16]))),
     };

@@ -21,10 +21,14 @@ import { lockModel } from '../../../../tools/verification/search/models/lock-mod
 import { migrationModel } from '../../../../tools/verification/search/models/migration-model.ts';
 import { quorumModel } from '../../../../tools/verification/search/models/quorum-model.ts';
 import {
+  type ModelFinding,
   play,
   type RandomModel,
   searchModel,
+  storyOf,
+  tell,
 } from '../../../../tools/verification/search/models/random-runs.ts';
+import { replayModel } from '../../../../tools/verification/search/models.ts';
 import {
   allCharts,
   chartOf,
@@ -139,4 +143,16 @@ it('a run about locks shows the clocks, the deadlines, the expiry and the broken
   expect(story).toMatch(/→ held; its deadline is at \d+ ms/);
   expect(story).toMatch(/removes request \d+, \d+ ms on its clock after the last renewal/);
   expect(story).toContain('This breaks lemma I60');
+});
+
+it('a run of admission is in words, and marks the first step that differs without the edit', async () => {
+  const model = await modelWith(modelEdits.find(({ expected }) => expected === 'A3') as ModelEdit);
+  const finding = search(model) as ModelFinding;
+
+  const story = storyOf(tell(model, finding.run, finding.isLemma).lines, replayModel(finding).lines);
+
+  const mark = story.findIndex((line) => line.includes('THE DECIDING STEP'));
+  expect(story.join('\n')).toMatch(/The operator starts \w with an empty directory, and the founders/);
+  expect(story[mark - 1]).toMatch(/\w\d meets \w \(member\)/);
+  expect(story[mark]).toMatch(/Without the edit: .* It is now applicant.waiting/);
 });

@@ -14,7 +14,11 @@ import {
 import { compareCharts } from '../../../../tools/verification/verify/safety/chart-changes.ts';
 import { findEditedBranches } from '../../../../tools/verification/verify/safety/edited-branches.ts';
 import { rulesOf } from '../../../../tools/verification/verify/safety/rules-of-branch.ts';
-import { describeBaseline, findSpecEdit } from '../../../../tools/verification/verify/safety/spec-edit.ts';
+import {
+  changedLines,
+  describeBaseline,
+  findSpecEdit,
+} from '../../../../tools/verification/verify/safety/spec-edit.ts';
 
 const root = join(import.meta.dirname, '../../../..');
 let folder = '';
@@ -49,6 +53,25 @@ it('an edited rule affects the transitions that use it, before and after the com
   expect(granting.length).toBeGreaterThan(0);
   expect(pending).toEqual(new Set(granting.map(({ number }) => number)));
   expect(committed).toEqual(pending);
+});
+
+it.each([
+  ['@since 5 @default ready', '@since 5 @default behind', 'AppendEntriesResponse'],
+  ['at a time. @since 6', 'at a time. @since 7', 'InstallSnapshotResponse'],
+  ['The response to PreVote.', 'The response to PreVote. @since 7', 'PreVoteResponse'],
+])('a tag that changes from %s to %s affects the transitions on %s', (from, to, type) => {
+  edit('spec/messages.ts', from, to);
+
+  const { affected } = findEditedBranches(folder, allBranches);
+
+  expect(new Set([...affected].map((number) => allBranches[number]?.on))).toEqual(new Set([type]));
+  expect(changedLines(folder).at(-1)).toContain(to);
+});
+
+it('another comment of a message is no edit', () => {
+  edit('spec/messages.ts', 'True for a heartbeat', 'Set for a heartbeat');
+
+  expect(findEditedBranches(folder, allBranches).affected.size).toBe(0);
 });
 
 it('a rule in a new file affects the transitions that use it', () => {

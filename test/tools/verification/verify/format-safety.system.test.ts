@@ -47,7 +47,7 @@ async function describe(
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-finding-'));
   const { violation } = described;
-  const { lines: run, branches } = recordRun(described, forgetsItsVote);
+  const { lines: run, branches, fields } = recordRun(described, forgetsItsVote);
   const trace = relative(root, join(folder, 'run.ndjson'));
   writeFileSync(join(root, trace), run.join('\n'));
   const fatal = (branches.at(-1) ?? []).flatMap((number) => allBranches[number] ?? []);
@@ -56,6 +56,7 @@ async function describe(
     violation: change(violation),
     eventCount: branches.length,
     cluster: describeCluster(described.settings),
+    fields,
     trace,
     fatal,
     affected: fatal.map((branch) => ({ branch, steps: [7, 3] })),
@@ -195,6 +196,7 @@ it('a run whose last step takes no transition has no heading for its rules', asy
     fatal: [],
     affected: [],
     story: ['n1 starts'],
+    fields: [],
     firstEffect: null,
   } as const;
 

@@ -72,7 +72,7 @@ it('each input of the fuzzer belongs to one shard', async () => {
 });
 
 it('verify --deep', async () => {
-  const edited = { affected: new Set<number>(), charts: ['migration'] } as const;
+  const edited = { affected: new Set<number>(), charts: ['migration'], editsMessages: false } as const;
   const prepared = await prepareSearch(repository, edited, {});
   const searchesOf = (shard: typeof whole) =>
     searchDeeply(prepared, { searches: 4, phases: 600, shard }, { onProgress() {}, onFinding() {} });

@@ -44,6 +44,9 @@ export interface DrawnRun<Settings, Action> {
 /** How the last line of a printed run begins. */
 const endings = { brokenLemma: 'This breaks lemma', violation: 'VIOLATION' };
 
+/** Begins a line that a report shows only if it is the deciding step. */
+export const ROUTINE = '\0';
+
 /** What a run reports. */
 export class Journal {
   /** The first violation that users would see. */
@@ -151,22 +154,55 @@ function findingOf<Settings, Action>(
 ): ModelFinding {
   const id = play(model, failed)[kind]?.id;
   const shortest = shorten(failed, (fewer) => (play(model, fewer)[kind]?.id === id ? fewer : null));
-  const lines: string[] = [];
-  const journal = new Journal(lines);
-  const story: string[] = [];
-  const branches: number[][] = [];
-  play(model, shortest, journal, (step) => {
-    const numbered = (line: string, index: number) =>
-      `${String(index === 0 ? step : '').padStart(7)}  ${line}`;
-    story.push(...(step === 0 ? lines.splice(0) : lines.splice(0).map(numbered)));
-    if (step > 0) branches.push(journal.branches.splice(0));
-  });
-  const end = story.findIndex((line) => line.includes(endings[kind]));
-  if (end >= 0) story.length = end + 1;
+  const isLemma = kind === 'brokenLemma';
+  const { journal, lines, branches } = tell(model, shortest, isLemma);
+  const story = storyOf(lines, null);
   const violation = journal[kind] as Violation;
   const isLiveness = violation.id === model.livenessId;
-  const isLemma = kind === 'brokenLemma';
   return { kind: 'model', model: model.name, run: shortest, violation, isLemma, isLiveness, story, branches };
+}
+
+export interface ToldLine {
+  readonly step: number;
+  readonly text: string;
+}
+
+/** Replays a run with the lines of its journal, up to the broken lemma or the violation. */
+export function tell<Settings, Action>(
+  model: RandomModel<Settings, Action>,
+  run: DrawnRun<Settings, Action>,
+  isLemma: boolean,
+) {
+  const texts: string[] = [];
+  const journal = new Journal(texts);
+  const lines: ToldLine[] = [];
+  const branches: number[][] = [];
+  play(model, run, journal, (step) => {
+    lines.push(...texts.splice(0).map((text) => ({ step, text })));
+    if (step > 0) branches.push(journal.branches.splice(0));
+  });
+  const end = lines.findIndex(({ text }) => text.includes(endings[isLemma ? 'brokenLemma' : 'violation']));
+  if (end >= 0) lines.length = end + 1;
+  return { journal, lines, branches };
+}
+
+/**
+ * The run as it is printed. `before` is the same run without the edit, or null. The deciding step is the
+ * first that differs from it, or else the one that breaks a lemma.
+ */
+export function storyOf(lines: readonly ToldLine[], before: readonly ToldLine[] | null): readonly string[] {
+  const plain = (line: ToldLine | undefined) => line?.text.replaceAll(ROUTINE, '') ?? 'the run ends here';
+  const differing = lines.findIndex((line, index) => plain(line) !== plain((before ?? lines)[index]));
+  const lemma = lines.findIndex(({ text }) => text.includes(endings.brokenLemma));
+  const differs = differing >= 0 && (lemma < 0 || differing < lemma);
+  const deciding = lines[differs ? differing : lemma - 1];
+  const mark = `^^^^^^^  THE DECIDING STEP${differs ? `. Without the edit: ${plain(before?.[differing])}` : ''}`;
+  const shown = lines.filter((line) => line === deciding || !line.text.startsWith(ROUTINE));
+  return shown.flatMap((line, index) => {
+    const number = line.step === shown[index - 1]?.step ? '' : String(line.step);
+    const text = line.step === 0 ? plain(line) : `${number.padStart(7)}  ${plain(line)}`;
+    return line === deciding ? [text, mark] : text;
+  });
 }
 
 /** Swarm testing: a random subset of the optional actions reaches rarer states than all of them together. */

@@ -55,11 +55,13 @@ export interface EditedBranches {
   readonly charts: readonly ChartName[];
   /**
    * The numbers of the affected branches: those that were edited, run an edited function directly or through
-   * others, or take over from a branch whose condition was edited.
+   * others, take over from a branch whose condition was edited, or handle an edited message.
    */
   readonly affected: ReadonlySet<number>;
   /** True if the edit affects so many branches that `affected` has only those which it affects directly. */
   readonly isEverywhere: boolean;
+  /** True if a message is new, or has other fields or tags. */
+  readonly editsMessages: boolean;
   /** See `SpecEdit`. */
   readonly lemmaFiles: readonly string[];
   /** The functions whose own code was edited. Constants and classes count as functions. */
@@ -82,9 +84,10 @@ export function findEditedBranches(
   const { transitions, edited, takingOver } = compareCharts(root, edit, reached);
   const running = (names: ReadonlySet<string>) =>
     transitions.filter((transition) => functionsOf(transition).some((name) => names.has(name)));
-  const all = new Set([...edited, ...takingOver, ...running(reached)]);
+  const direct = [...edited, ...transitions.filter(({ on }) => edit.messages.has(on))];
+  const all = new Set([...direct, ...takingOver, ...running(reached)]);
   const isEverywhere = all.size > MAX_AFFECTED_FRACTION * branches.length;
-  const affected = isEverywhere ? [...edited, ...running(edit.functions)] : [...all];
+  const affected = isEverywhere ? [...direct, ...running(edit.functions)] : [...all];
   const numberOf = ({ state, on, position }: Transition) =>
     branches.filter((branch) => branch.state === state && branch.on === on)[position]?.number ?? [];
   const paths = functions.filter(({ name }) => reached.has(name)).map(({ path }) => path);
@@ -92,6 +95,7 @@ export function findEditedBranches(
     charts: edit.lemmaFiles.length > 0 ? allCharts : chartsUsing([...edit.before.keys(), ...paths]),
     affected: new Set(affected.flatMap(numberOf).sort((one, other) => one - other)),
     isEverywhere,
+    editsMessages: edit.messages.size > 0,
     lemmaFiles: edit.lemmaFiles,
     functions: edit.functions,
     isComparable:

@@ -8,6 +8,7 @@ import { OUTSIDE_MODEL } from '../../../../spec/proof/refinement.ts';
 import { invariants, type Violation } from '../../../../spec/properties/invariants.ts';
 import { drawTrace } from '../../../trace/drawing/draw-trace.ts';
 import { admissionSteps } from '../../search/models/admission-steps.ts';
+import { stepText } from '../../search/run-notes.ts';
 import { eventOfBranch, nameOfBranch, searchedBranches } from '../../search/searched-branches.ts';
 import { aroundDifference } from '../differences/difference.ts';
 import type { EditedBranches } from './edited-branches.ts';
@@ -64,6 +65,7 @@ export async function describeCounterexample(
           '',
           ...(await diagramOf(join(root, trace), finding)),
           '1@2 is the entry at index 1 of term 2.',
+          ...(finding.fields.length > 0 ? ['', 'Fields that the diagram omits:', ...finding.fields] : []),
         ];
   return [
     ...headline(finding, isOlder ? [] : [...edited.functions].map((name) => `${name} (${locate(name)})`)),
@@ -218,12 +220,6 @@ function describeEdit(
         ]
       : []),
   ];
-}
-
-/** `step 3`, `steps 3, 5`. */
-function stepText(steps: readonly number[]): string {
-  const numbers = [...new Set(steps)].sort((one, other) => one - other);
-  return `step${numbers.length === 1 ? '' : 's'} ${numbers.join(', ')}`;
 }
 
 /** Returns a lookup from a function to the file and line of its declaration. */

@@ -5,9 +5,11 @@ import { type Finding, repeat } from '../../search/finding.ts';
 import { type ModelFinding, replayModel } from '../../search/models.ts';
 import { RunEffects } from '../../search/run-effects.ts';
 
+export { replayModel };
+
 /** Halts and exceptions have one id for all causes, so what was seen must be the same, too. */
 export function failsAlike(finding: Finding | ModelFinding): boolean {
   const context = { core: generatedCore, effects: new RunEffects() };
-  const found = finding.kind === 'model' ? replayModel(finding) : repeat(finding, context)?.violation;
+  const found = (finding.kind === 'model' ? replayModel(finding) : repeat(finding, context))?.violation;
   return found?.id === finding.violation.id && found.seen === finding.violation.seen;
 }

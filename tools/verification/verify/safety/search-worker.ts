@@ -10,7 +10,8 @@ import { repository } from '../../../build/repository.ts';
 import type { CorePaths } from '../../../paths/server/core-paths.ts';
 import { explainLivenessViolation } from '../../search/explain-liveness.ts';
 import { type Finding, LIVENESS, type Severity, severityOf } from '../../search/finding.ts';
-import type { ModelFinding } from '../../search/models.ts';
+import { storyOf } from '../../search/models/random-runs.ts';
+import { type ModelFinding, replayModel } from '../../search/models.ts';
 import type { Comparison } from '../../search/phase-comparison.ts';
 import { recordRun } from '../../search/record-run.ts';
 import { RunEffects } from '../../search/run-effects.ts';
@@ -37,6 +38,7 @@ export interface SearchTask extends SearchPlan {
   /** What the edit affects. */
   readonly charts: readonly ChartName[];
   readonly affectedBranches: readonly number[];
+  readonly editsMessages: boolean;
   /** The folder for traces. */
   readonly folder: string;
   /** See `SearchProgram`. */
@@ -51,6 +53,8 @@ export interface ReportedFinding {
   readonly eventCount: number;
   /** The members and clocks at the start. Empty without a trace. */
   readonly cluster: readonly string[];
+  /** See `RecordedRun`. */
+  readonly fields: readonly string[];
   /** The path of the trace file; null if the run is not one of a Raft cluster. */
   readonly trace: string | null;
   /** The transitions that the last step of the run took. */
@@ -96,11 +100,16 @@ const report = (message: WorkerReport) => process.send?.(message);
 
 const load = async (path: string | null) => path && import(pathToFileURL(join(repository, path)).href);
 
-/** The old spec may throw on an event that the edit has added. Then nothing is known. */
-const failsBefore = ({ oldReplay }: SearchTask, finding: Finding | ModelFinding): Promise<boolean> =>
+/** What a replay on the old spec shows. It may throw on an event that the edit has added, and show nothing. */
+const withoutEdit = ({ oldReplay }: SearchTask, finding: Finding | ModelFinding) =>
   load(oldReplay)
-    .then((old) => old?.failsAlike(finding) === true)
-    .catch(() => false);
+    .then((old) => ({
+      failsWithoutEdit: old.failsAlike(finding) === true,
+      ...(finding.kind === 'model' && {
+        story: storyOf(replayModel(finding).lines, old.replayModel(finding).lines),
+      }),
+    }))
+    .catch(() => ({ failsWithoutEdit: false }));
 
 async function runTask(task: SearchTask): Promise<void> {
   const { seed, isDeep = false, near, paths, charts, affectedBranches, folder } = task;
@@ -118,11 +127,12 @@ async function runTask(task: SearchTask): Promise<void> {
       return {
         ...summaryOf(finding, finding.branches),
         cluster: [],
+        fields: [],
         trace: null,
         story: finding.story,
         firstEffect: null,
       };
-    const { lines, branches, steps } = recordRun(finding, generatedCore);
+    const { lines, branches, steps, fields } = recordRun(finding, generatedCore);
     const effect = oldCore && firstEffectOf(finding, oldCore, generatedCore);
     const trace = `${folder}/${finding.violation.id}-${seed}.ndjson`;
     mkdirSync(dirname(trace), { recursive: true });
@@ -130,6 +140,7 @@ async function runTask(task: SearchTask): Promise<void> {
     return {
       ...summaryOf(finding, branches),
       cluster: describeCluster(finding.settings),
+      fields,
       trace,
       story: finding.violation.id === LIVENESS ? explainLivenessViolation(finding, context) : [],
       firstEffect: effect && { ...effect, step: steps[effect.step - 1] as number },
@@ -140,16 +151,18 @@ async function runTask(task: SearchTask): Promise<void> {
     seed,
     paths,
     affectedBranches: new Set(near === 'edit' ? affectedBranches : near),
-    oldCore: near === 'edit' ? oldCore : null,
+    ...(near === 'edit' && { oldCore, editsMessages: task.editsMessages }),
     // A deep search is about the whole tree, and the latest edit may not be the faulty one.
     ...(near === 'edit' && !isDeep && { charts }),
     mayContinue: within(task.phases),
     isDeep,
   });
-  const failsWithoutEdit = found.finding !== null && (await failsBefore(task, found.finding));
   report({
     kind: 'result',
-    counterexample: found.finding && { ...reported(found.finding), failsWithoutEdit },
+    counterexample: found.finding && {
+      ...reported(found.finding),
+      ...(await withoutEdit(task, found.finding)),
+    },
     brokenInvariants: found.brokenInvariants.map(reported),
     phases: found.phases,
     branches: [...found.branches],

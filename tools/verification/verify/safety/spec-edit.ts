@@ -10,9 +10,14 @@ export interface SpecEdit {
   readonly before: ReadonlyMap<string, string | null>;
   /** The functions, constants and classes of the protocol that are new, or whose code differs. */
   readonly functions: ReadonlySet<string>;
+  /** The messages that are new, or whose fields or tags differ. */
+  readonly messages: ReadonlySet<string>;
   /** The edited files with lemmas, invariants and their helpers. Empty if the spec had no lemmas before. */
   readonly lemmaFiles: readonly string[];
 }
+
+/** The tags in comments that the codec obeys, with their values. */
+const TAGS = /@(since|until|default|max\w+|min\w+)[\s*]+[^\s*]+/g;
 
 const isLemmaFile = (path: string) => /^spec\/(lemmas|proof|properties)\//.test(path);
 
@@ -79,7 +84,11 @@ export function describeBaseline(root: string): string | null {
 
 /** Compares `spec/` with its version before the edit. The edit is empty if there is no git history. */
 export function findSpecEdit(root: string): SpecEdit {
-  const edit = { before: new Map<string, string | null>(), functions: new Set<string>() };
+  const edit = {
+    before: new Map<string, string | null>(),
+    functions: new Set<string>(),
+    messages: new Set<string>(),
+  };
   const edited = findEdited(root);
   if (edited === null) return { ...edit, lemmaFiles: [] };
   const git = gitIn(root);
@@ -88,23 +97,25 @@ export function findSpecEdit(root: string): SpecEdit {
     const before = known.has(path) ? git('show', `${edited.base}:./${path}`) : null;
     edit.before.set(path, before);
     if (!hasFunctions(path)) continue;
-    const old = functionsIn(before ?? '');
-    for (const [name, code] of functionsIn(textOf(root, path)))
-      if (old.get(name) !== code) edit.functions.add(name);
+    const changed = (partsIn: typeof functionsIn) => {
+      const old = partsIn(before ?? '');
+      return [...partsIn(textOf(root, path))].flatMap(([name, code]) => (old.get(name) === code ? [] : name));
+    };
+    for (const name of changed(functionsIn)) edit.functions.add(name);
+    if (path === 'spec/messages.ts') edit.messages = new Set(changed(messagesIn));
   }
   const hadLemmas = [...known].some((path) => path.startsWith('spec/lemmas/'));
   return { ...edit, lemmaFiles: hadLemmas ? edited.paths.filter(isLemmaFile) : [] };
 }
 
-/** The changed lines as git shows them: `- old`, `+ new`. Omits comments and lists of names. */
+/** The changed lines as git shows them: `- old`, `+ new`. Omits lists of names, and untagged comments. */
 export function changedLines(root: string): readonly string[] {
   const edited = findEdited(root);
   if (edited === null) return [];
   return gitIn(root)('diff', '--unified=0', edited.base, '--', 'spec/*.ts')
     .split('\n')
-    .filter(
-      (line) => /^[+-](?![+-]{2} )/.test(line) && !/^.\s*($|\*|\/[*/]|import |\} from |\w+,$)/.test(line),
-    )
+    .filter((line) => /^[+-](?![+-]{2} )/.test(line))
+    .filter((line) => line.match(TAGS) || !/^.\s*($|\*|\/[*/]|import |\} from |\w+,$)/.test(line))
     .map((line) => `${line[0]} ${line.slice(1).trimEnd()}`);
 }
 
@@ -133,6 +144,13 @@ export function functionsIn(text: string): ReadonlyMap<string, string> {
       return name === undefined ? [] : [[name, declaration.trim()]];
     }),
   );
+}
+
+/** The interfaces of a file. Of their comments, also the one before each, only the tags remain. */
+function messagesIn(text: string): ReadonlyMap<string, string> {
+  const code = text.replaceAll(/\/\*[\s\S]*?\*\//g, (comment) => comment.match(TAGS)?.join(' ') ?? '');
+  const found = code.replaceAll('*', '').matchAll(/(?:^@[^{;]*)?^export interface (\w+)[\s\S]*?^\}/gm);
+  return new Map([...found].map(([whole, name = '']) => [name, whole.replaceAll(/\s+/g, ' ')]));
 }
 
 /** Sorted, because the order of the probes steers the search. */

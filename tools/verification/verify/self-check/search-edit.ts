@@ -26,9 +26,9 @@ export class EditPlanter {
         ...overlay,
         ...sources,
       });
-      const { affected, charts } = findEditedBranches(this.#copy.folder, searchedBranches);
+      const { affected, charts, editsMessages } = findEditedBranches(this.#copy.folder, searchedBranches);
       const paths = deriveCorePaths();
-      const guidance = { oldCore, charts, affectedBranches: affected };
+      const guidance = { oldCore, charts, editsMessages, affectedBranches: affected };
       return (options, isNearEdit = true) =>
         search({ ...options, core: generatedCore, paths, ...(isNearEdit && guidance) });
     } finally {

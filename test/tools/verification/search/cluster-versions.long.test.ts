@@ -1,0 +1,3 @@
+/** Searches for every edit that is unsafe only during an upgrade. */
+
+import './cluster-versions.system.test.ts';

@@ -100,7 +100,7 @@ const report = (message: WorkerReport) => process.send?.(message);
 
 const load = async (path: string | null) => path && import(pathToFileURL(join(repository, path)).href);
 
-/** What a replay on the old spec shows. It may throw on an event that the edit has added, and show nothing. */
+/** What a replay on the old spec shows. Nothing, if it throws on an event that the edit has added. */
 const withoutEdit = ({ oldReplay }: SearchTask, finding: Finding | ModelFinding) =>
   load(oldReplay)
     .then((old) => ({

@@ -77,6 +77,9 @@ export class Promises {
     // An older cluster version delivers a 'no' as 'unknown'. The leader takes no lease from the response, so
     // it is no promise, and the server may act on the 'no' that it reads once the version has risen.
     actions.hear(n, event.leaseWish !== 'no' && sent.leaseWish !== 'no');
+    // Otherwise a hint would end the promise, but few runs have one just then.
+    if (step.state.leaseWish === 'no' && this.#lengthMs > 0)
+      need('a late request takes back no promise', heldPromise(n, term(n)) <= horizon());
     this.leaveHearing(n, step);
   }
 

@@ -33,6 +33,7 @@ import {
   defaultOfChunkEndsLease,
   defaultStopsPromotions,
   preVoteIsDropped,
+  raiseEndsLease,
 } from './version-edits.ts';
 
 const { batchLimits, flowLimits, compactionLimits } = drawRound(new SeededRandom(1)).settings.limits;
@@ -119,11 +120,12 @@ const edits = [
   ['a default that ends a lease', defaultEndsLease],
   ['the same default on a chunk', defaultOfChunkEndsLease],
   ['a default with which no learner is promoted', defaultStopsPromotions],
+  ['a field that a raise removes', raiseEndsLease],
   ['a new field whose default grants a vote', defaultGrantsVote],
   ['a new message that elections need', preVoteIsDropped],
 ] as const;
 
-it.each(sampleOf(edits, { oneIn: 5 }))('the search finds %s', async (_, changes) => {
+it.each(sampleOf(edits, { oneIn: 6 }))('the search finds %s', async (_, changes) => {
   const sources = textsWith(bugOf(changes), (path) => readFileSync(join(repository, path), 'utf8'));
   const search = await planter.plant({
     ...plantedBug(bugOf(changes)),

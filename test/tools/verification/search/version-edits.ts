@@ -14,6 +14,11 @@ export const defaultOfChunkEndsLease: readonly Replacement[] = [
   { path: messages, from: 'Request. @since 6 @default unknown', to: 'Request. @since 6 @default no' },
 ];
 
+/** Each version is safe by itself. After the raise, a late 'no' overrides an 'unknown' that meant 'yes'. */
+export const raiseEndsLease: readonly Replacement[] = [
+  { path: messages, from: 'a promise. @since 6', to: `a promise. @since 6 @until ${NEXT}` },
+];
+
 export const defaultStopsPromotions: readonly Replacement[] = [
   { path: messages, from: '@default ready', to: '@default behind' },
 ];

@@ -265,10 +265,12 @@ class Search {
       known && random.chance(0.3)
         ? { ...round.settings, ...drawLimits(random, round.settings.size) }
         : round.settings;
-    const needsVersion = this.#options.editsMessages && settings.clusterVersion === undefined;
+    // A new tag has the latest version, so it matters most in the one before, and in the raise from it.
+    const isUpgrade = this.#options.editsMessages && settings.clusterVersion === undefined;
+    const upgrade = isUpgrade && random.chance(0.5) && { raises: 0, upgrades: 0.3 };
     return {
-      settings: needsVersion ? { ...settings, clusterVersion: random.pick(clusterVersions) } : settings,
-      eventMix: { ...round.eventMix, inventions: mayInvent ? random.pick([0, 0.3, 0.6]) : 0 },
+      settings: isUpgrade ? { ...settings, clusterVersion: clusterVersions.at(-2) } : settings,
+      eventMix: { ...round.eventMix, ...upgrade, inventions: mayInvent ? random.pick([0, 0.3, 0.6]) : 0 },
       actions: actions.slice(0, Math.max(0, actions.length - random.pick([0, 0, 1, 4, 16]))),
     };
   }

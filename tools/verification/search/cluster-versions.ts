@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ByteWriter } from '../../../generated/messages/byte-writer.ts';
 import { isMessageRefusal } from '../../../generated/messages/message-refusal.ts';
 import { MESSAGE_LAYOUTS, type PeerCodec } from '../../../generated/messages/peer-codec.ts';
-import type { ServerMessage } from '../../../generated/vocabulary.ts';
+import type { LogEntry, ServerMessage } from '../../../generated/vocabulary.ts';
 
 /** The versions that have changed a message, in order. */
 export const clusterVersions: readonly number[] = MESSAGE_LAYOUTS.map(({ since }) => since);
@@ -24,7 +24,8 @@ export function asReceived(message: ServerMessage, version: number): ServerMessa
   const copy = 'entries' in message ? { ...message, entries: message.entries.map(copyOf) } : message;
   codec.encodePeerMessage(copy, writer);
   if (writer.length === 0) return 'that version has no such message';
-  const decoded = codec.decodePeerMessage(writer.bytes().slice(), 0, writer.length);
+  // The decoded views of this buffer are replaced below, so it needs no copy.
+  const decoded = codec.decodePeerMessage(writer.arenaBytes, 0, writer.length);
   if (isMessageRefusal(decoded)) return `the receiver cannot decode it: ${decoded.detail}`;
   const received = { ...decoded };
   for (const name in message) {
@@ -36,4 +37,11 @@ export function asReceived(message: ServerMessage, version: number): ServerMessa
   return received as ServerMessage;
 }
 
-const copyOf = <Entry>(entry: Entry): Entry => ({ ...entry });
+/** A copy keeps its bytes, so each entry is encoded once. */
+const copies = new WeakMap<LogEntry, LogEntry>();
+
+function copyOf(entry: LogEntry): LogEntry {
+  const copy = copies.get(entry) ?? { ...entry };
+  copies.set(entry, copy);
+  return copy;
+}

@@ -2,4 +2,4 @@
  * Must equal the version in package.json. It is not read from that file, because a bundle would find the
  * application's package.json instead.
  */
-export const packageVersion = (): string => '0.4.0';
+export const packageVersion = (): string => '0.5.0';

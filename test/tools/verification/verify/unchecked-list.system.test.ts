@@ -93,8 +93,12 @@ it('a transition that no run took is named with what it does', () => {
   expect(found[0]?.lines[0]).toContain('goes to follower and runs forgetLeader: "A server without a vote');
 });
 
-it('a transition that only ignores an event needs no entry', () => {
+it('a transition that only ignores needs an entry only if it keeps a local event from an action', () => {
   const acting = searchedBranches.filter(({ target, actions }) => target !== null || actions.length > 0);
 
-  expect(unchecked(acting)).toEqual([]);
+  const names = unchecked(acting).map(({ name }) => name);
+
+  expect(names).toContain('any state, CompactionRequested, if snapshotCoversRequest');
+  expect(names).not.toContain('any state, SnapshotSaved');
+  expect(names.filter((name) => /^[^,]+, \w+(Request|Response)\b/.test(name))).toEqual([]);
 });

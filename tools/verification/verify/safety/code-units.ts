@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Branch } from '../../../../generated/branch.ts';
+import { messageTypes } from '../../../../generated/event-fields.ts';
 import { newTypes } from '../../../paths/server/sampled-events.ts';
 import { nameOfBranch, searchedBranches } from '../../search/searched-branches.ts';
 import { calledBySearch, callersAmong } from './edited-branches.ts';
@@ -90,6 +91,22 @@ const digestOf = (code: string) =>
     .digest('hex')
     .slice(0, 12);
 
+const onlyIgnores = ({ target, actions, looksAgain }: Branch) =>
+  target === null && actions.length === 0 && !looksAgain;
+
+/** True if a later transition of its state, or one of a parent, would otherwise act on the event. */
+function hidesAction({ number, state, on }: Branch): boolean {
+  // A root has no name, and a chart other than the server's begins its states with its name and a colon.
+  const isParent = (other: string) =>
+    other === '' ? !state.includes(':') : state.startsWith(other.endsWith(':') ? other : `${other}.`);
+  return searchedBranches.some(
+    (other) =>
+      other.on === on &&
+      !onlyIgnores(other) &&
+      (other.state === state ? other.number > number : isParent(other.state)),
+  );
+}
+
 function unitOf(branch: Branch, taken: ReadonlySet<number>): CodeUnit {
   const { number, target, reenter, actions, looksAgain, why } = branch;
   const effect = [
@@ -97,12 +114,12 @@ function unitOf(branch: Branch, taken: ReadonlySet<number>): CodeUnit {
     ...actions.map((name) => `runs ${name}`),
   ];
   const gap = `No run took this transition, which ${effect.join(' and ') || 'does nothing'}: "${why}"`;
-  // Ignoring an event is like losing it. The conditions in its guard are probed as functions.
-  const onlyIgnores = effect.length === 0 && !looksAgain;
+  // The search loses messages anyway. It loses no timer or report, whose handling the transition may prevent.
+  const isHarmless = onlyIgnores(branch) && (messageTypes.includes(branch.on) || !hidesAction(branch));
   return {
     name: nameOfBranch(branch),
     digest: digestOf(JSON.stringify([target, reenter, actions, looksAgain])),
-    gaps: taken.has(number) || onlyIgnores ? [] : [gap],
+    gaps: taken.has(number) || isHarmless ? [] : [gap],
   };
 }
 

@@ -1,14 +1,20 @@
 /** Identifies a message, so that its send in one trace can be matched with its arrival in another. */
 
+import { defaultedFields } from '../../generated/event-fields.ts';
+
 export interface TracedMessage {
   readonly type: string;
   readonly [field: string]: unknown;
 }
 
-/** The key excludes the payload, which sender and receiver trace differently. */
+/**
+ * The key excludes what sender and receiver may trace differently: the payload, and the fields that an older
+ * cluster version replaces by their defaults.
+ */
 export function keyOf(message: TracedMessage): string {
   let key = message.type;
   for (const name of Object.keys(message).sort()) {
+    if (defaultedFields[message.type]?.includes(name)) continue;
     const value = message[name];
     if (name === 'entries' && Array.isArray(value)) key += ` ${entryCountOf(value)}`;
     else if (typeof value !== 'object' && name !== 'type') key += ` ${value}`;

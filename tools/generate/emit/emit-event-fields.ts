@@ -30,6 +30,10 @@ export function emitEventFields(source: SpecSource, charts: readonly Chart[]): G
   printer.print('export const eventFields: Readonly<Record<string, Fields>> = {', ...fields, '};', '');
   printer.doc('The messages that servers send to each other.');
   printer.print(`export const messageTypes: readonly string[] = ${listed(messages)};`, '');
+  printer.doc('By message, the fields that some cluster versions do not send. They arrive as their default.');
+  const defaulted = messages.map(({ name, type }) => `'${name}': ${listed(fieldsWithDefault(type))},`);
+  printer.print('export const defaultedFields: Readonly<Record<string, readonly string[]>> = {');
+  printer.print(...defaulted, '};', '');
   printer.doc('The events of each chart, by its name. Messages are included; timers are not.');
   const alphabets = charts.map((chart) => `${chart.name}: ${listed(chart.events)},`);
   printer.print(
@@ -89,6 +93,12 @@ export type FieldType =
 /** Fields by name, in the order of their declaration. */
 export type Fields = Readonly<Record<string, FieldType>>;
 `;
+
+function fieldsWithDefault(message: Type): readonly { readonly name: string }[] {
+  const hasDefault = (field: Node) => docOf(field).tags.some(({ name }) => name === 'default');
+  const fields = message.getProperties().filter((field) => field.getDeclarations().some(hasDefault));
+  return fields.map((field) => ({ name: field.getName() }));
+}
 
 function listed(events: readonly { readonly name: string }[]): string {
   return `[${events.map(({ name }) => `'${name}'`).join(', ')}]`;

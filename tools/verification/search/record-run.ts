@@ -107,6 +107,11 @@ class Recording {
     this.#checker.crashed(run, server);
   }
 
+  raised(server: NodeId, version: number): void {
+    const text = `${server} learns of cluster version ${version} from the next message`;
+    this.#file.add({ kind: 'note', what: 'step', text });
+  }
+
   decoded(sending: Sending, received: ServerMessage | string): void {
     const text = describeDecoding(sending, received);
     if (text !== null) this.#file.add({ kind: 'note', what: 'step', text });

@@ -7,6 +7,9 @@ export interface TracedMessage {
   readonly [field: string]: unknown;
 }
 
+/** Only these tell some messages apart that overtake each other. A server sets them only if they are sent. */
+const IDENTIFYING = ['isExpress', 'pieceNumber'];
+
 /**
  * The key excludes what sender and receiver may trace differently: the payload, and the fields that an older
  * cluster version replaces by their defaults.
@@ -14,7 +17,7 @@ export interface TracedMessage {
 export function keyOf(message: TracedMessage): string {
   let key = message.type;
   for (const name of Object.keys(message).sort()) {
-    if (defaultedFields[message.type]?.includes(name)) continue;
+    if (defaultedFields[message.type]?.includes(name) && !IDENTIFYING.includes(name)) continue;
     const value = message[name];
     if (name === 'entries' && Array.isArray(value)) key += ` ${entryCountOf(value)}`;
     else if (typeof value !== 'object' && name !== 'type') key += ` ${value}`;

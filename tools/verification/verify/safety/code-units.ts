@@ -94,17 +94,18 @@ const digestOf = (code: string) =>
 const onlyIgnores = ({ target, actions, looksAgain }: Branch) =>
   target === null && actions.length === 0 && !looksAgain;
 
-/** True if a later transition of its state, or one of a parent, would otherwise act on the event. */
+/**
+ * True if another transition of its state, or one of a parent, acts on the event. The last resort of a root
+ * is an exception: every chart needs one for the events that it has not asked for.
+ */
 function hidesAction({ number, state, on }: Branch): boolean {
   // A root has no name, and a chart other than the server's begins its states with its name and a colon.
+  const isRoot = (name: string) => name === '' || name.endsWith(':');
   const isParent = (other: string) =>
-    other === '' ? !state.includes(':') : state.startsWith(other.endsWith(':') ? other : `${other}.`);
-  return searchedBranches.some(
-    (other) =>
-      other.on === on &&
-      !onlyIgnores(other) &&
-      (other.state === state ? other.number > number : isParent(other.state)),
-  );
+    other === '' ? !state.includes(':') : state.startsWith(isRoot(other) ? other : `${other}.`);
+  const isRival = (other: Branch) =>
+    other.state === state ? !isRoot(state) || other.number > number : isParent(other.state);
+  return searchedBranches.some((other) => other.on === on && !onlyIgnores(other) && isRival(other));
 }
 
 function unitOf(branch: Branch, taken: ReadonlySet<number>): CodeUnit {

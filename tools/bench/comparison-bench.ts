@@ -9,6 +9,7 @@ import { libraryWorkloads } from './library-workloads.ts';
 import { median } from './load.ts';
 import { networkWorkloads } from './network-workloads.ts';
 import { inTurns, progress } from './progress.ts';
+import { tableWorkloads } from './table-workloads.ts';
 import { withServers } from './with-servers.ts';
 import { type Measurement, measurementOf, type Timing, type Workload, workloadNamed } from './workloads.ts';
 
@@ -126,7 +127,8 @@ async function comparePropose(
 /** Compares the first program with the others. Throws before it starts a server if a row is unknown. */
 export async function benchComparison(programs: readonly ComparedProgram[], options: ComparisonOptions) {
   const networks = networkWorkloads(options.isQuick).filter(({ name }) => options.rows.includes(name));
-  const library = libraryWorkloads(options.isQuick).filter(({ name }) => options.rows.includes(name));
+  const programRows = libraryWorkloads.filter(({ name }) => options.rows.includes(name));
+  const library = [...programRows, ...tableWorkloads(options.rows)];
   const isLoad = (row: string) =>
     !PROPOSE_ROW.test(row) && ![...networks, ...library].some(({ name }) => name === row);
   const workloads = options.rows.filter(isLoad).map((row) => workloadNamed(row, options.goClient));

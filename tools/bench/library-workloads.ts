@@ -4,14 +4,11 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
-import { TABLES_HOST } from '../build/built-program.ts';
 import { repository } from '../build/repository.ts';
-import { programIn } from './compared-program.ts';
-import { killedHost } from './killed-host.ts';
 import { temporaryFolder } from './with-servers.ts';
 import type { Measurement, Workload } from './workloads.ts';
 
-export const libraryWorkloads = (isQuick: boolean): readonly Workload<string>[] => [
+export const libraryWorkloads: readonly Workload<string>[] = [
   {
     name: 'import',
     title: 'A process that imports raftchart/node',
@@ -22,22 +19,7 @@ export const libraryWorkloads = (isQuick: boolean): readonly Workload<string>[] 
     title: 'The program in the README',
     measure: (checkout) => measureProgram(checkout, readmeExample()),
   },
-  killedHostWorkload(isQuick ? 10 : 1000),
 ];
-
-function killedHostWorkload(megabytes: number): Workload<string> {
-  const restarts = new Map<string, () => Promise<number>>();
-  return {
-    name: 'killed-host',
-    title: `The restart of a host that was killed after loading ${megabytes} MB`,
-    async measure(checkout) {
-      const restart =
-        restarts.get(checkout) ?? (await killedHost(programIn(checkout, TABLES_HOST), megabytes));
-      restarts.set(checkout, restart);
-      return { cpuMicroseconds: 1000 * (await restart()) };
-    },
-  };
-}
 
 function readmeExample(): string {
   const blocks = readFileSync(join(repository, 'README.md'), 'utf8').split(/```(?:ts)?/);

@@ -7,7 +7,7 @@ import type { Report } from './comparison-reports.ts';
 import { type CounterSystem, raftchartCounter, redisCounter } from './counter-systems.ts';
 import { median } from './load.ts';
 import { type CallLoad, scramble } from './measured-machine.ts';
-import { inTurns } from './progress.ts';
+import { inTurns, progress, warmUp } from './progress.ts';
 import { installedRedis } from './redis.ts';
 import { temporaryFolder, withServers } from './with-servers.ts';
 
@@ -64,7 +64,10 @@ async function compare(workload: string, load: CallLoad, systems: readonly Count
     const perSecond = (1000 * load.calls) / (performance.now() - beganMs);
     return { perSecond, cpu: ((await system.cpuMicroseconds()) - before) / load.calls };
   };
-  await inTurns(`${workload}, warming up`, 1, systems, measure);
+  for (const system of systems) {
+    progress(`${workload}, warming up ${system.name}`);
+    await warmUp(async () => (await measure(system)).cpu);
+  }
   const results = await inTurns(workload, rounds, systems, measure);
   return results.map((each, at) => ({
     workload,

@@ -24,3 +24,18 @@ export async function inTurns<Subject, Result>(
   }
   return all.map(({ results }) => results);
 }
+
+/** A round counts as faster if it needs less than this share of the best one so far. */
+const FASTER_SHARE = 0.95;
+/** One round without a gain may just have met a garbage collection or a snapshot. */
+const STEADY_ROUNDS = 2;
+
+/** Repeats a measurement until its cost has stopped falling, so that later ones do not measure the compiler. */
+export async function warmUp(measureCost: () => Promise<number>): Promise<void> {
+  let best = Number.POSITIVE_INFINITY;
+  for (let steadyRounds = 0; steadyRounds < STEADY_ROUNDS; ) {
+    const cost = await measureCost();
+    steadyRounds = cost < best * FASTER_SHARE ? 0 : steadyRounds + 1;
+    best = Math.min(best, cost);
+  }
+}

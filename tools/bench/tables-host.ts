@@ -1,4 +1,4 @@
-/** The process of one host in the row `killed-host`. */
+/** The process of one host in the rows of `table-workloads.ts`. */
 
 import { RaftError } from '../../runtime/entry-points/raftchart.ts';
 import { openHost } from '../../runtime/node/open/hosts/open-host.ts';

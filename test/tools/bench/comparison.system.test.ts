@@ -3,6 +3,7 @@ import { installedEtcd, otherCheckout } from '../../../tools/bench/compared-prog
 import { programFigures } from '../../../tools/bench/comparison-bench.ts';
 import { linesOfComparison } from '../../../tools/bench/comparison-reports.ts';
 import { libraryWorkloads } from '../../../tools/bench/library-workloads.ts';
+import { tableWorkloads } from '../../../tools/bench/table-workloads.ts';
 import { measureLoad } from '../../../tools/bench/load.ts';
 import { workloadNamed } from '../../../tools/bench/workloads.ts';
 import { repository } from '../../../tools/build/repository.ts';
@@ -81,7 +82,9 @@ test('a checkout that is not built is refused before anything is measured', () =
   expect(() => otherCheckout(checkout)).toThrow(/has no dist.*npm run build/);
 });
 
-test.each(libraryWorkloads(true))('the row $name measures a process of the library', async ({ measure }) => {
+const tableRows = tableWorkloads(['table-load:10', 'table-restart:10', 'table-floor:10']);
+
+test.each([...libraryWorkloads, ...tableRows])('the row $name measures CPU time', async ({ measure }) => {
   const { cpuMicroseconds } = await measure(repository, { warmupMs: 0, durationMs: 0 });
 
   expect(cpuMicroseconds).toBeGreaterThan(0);

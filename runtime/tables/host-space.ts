@@ -9,7 +9,7 @@ import { NotLeaderError } from '../base/errors.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
 import { openMap, type SharedMap } from '../member/maps/shared-map.ts';
 import type { RaftNode } from '../member/raft-node.ts';
-import { ReplicaSpace, type ReplicaUsage } from './replica-space.ts';
+import { ReplicaSpace, type ReplicaUsage, type ShardOutlook } from './replica-space.ts';
 import { NoSpaceError } from './table-errors.ts';
 
 /** A full host accepts writes again below this share of its quota, so that the flag does not flap. */
@@ -86,9 +86,9 @@ export class HostSpace {
   }
 
   /** Counts a local replica against the quota, and frees its garbage, until its node stops. */
-  track(id: number, node: RaftNode): void {
+  track(id: number, node: RaftNode, outlook: () => ShardOutlook): void {
     const onCommand = () => this.#scheduleMeasure();
-    this.#replicas.set(id, new ReplicaSpace(node, this.#host.backgroundClock, onCommand));
+    this.#replicas.set(id, new ReplicaSpace(node, this.#host.backgroundClock, onCommand, outlook));
     onCommand();
   }
 

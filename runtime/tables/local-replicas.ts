@@ -11,7 +11,7 @@ import { shardCompactionLimits } from './replica-space.ts';
 import { ShardAdvisor } from './shard-advice.ts';
 import { runShard } from './shard-leader.ts';
 import { watchState } from './shard-state.ts';
-import { activeShards, type NewShard, type TableRecord } from './table-record.ts';
+import { activeShards, isBusy, type NewShard, type TableRecord } from './table-record.ts';
 
 /** The name of a shard's group is this prefix followed by the shard id. */
 export const SHARD_GROUP_PREFIX = `${OWN_GROUPS}part/`;
@@ -128,7 +128,10 @@ export class LocalReplicas {
     replica.state = 'running';
     replica.running = { node, advisor };
     void runShard({ name, id, node, advisor, tables }).then(() => this.#writes.delete(id));
-    tables.space.track(id, node);
+    tables.space.track(id, node, () => {
+      const record = defined(tables.record(name));
+      return { isMigrating: isBusy(record, id), partBytes: record.partBytes };
+    });
     const client = tables.clientOf(store, replica, name);
     watchState(store, (state) => {
       client.updateState(state);

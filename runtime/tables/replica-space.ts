@@ -35,12 +35,20 @@ const MIN_LOG_BYTES = 256 * 1024;
  * be well below 1, or a shard that only gets new rows never reaches it: its data grows as fast as its log.
  */
 const LOG_SHARE = { busy: 1 / 4, idle: 1 / 8 };
+/**
+ * A busy shard is about to be split if it has this share of `partBytes`, and its log has mostly new rows. The
+ * split would soon make a snapshot obsolete, so the log may take a larger share until then.
+ */
+const BEFORE_SPLIT = { fill: 3 / 4, logShare: 1 / 2 };
 /** Replaying an entry, however small, takes about as long as loading this many bytes of a snapshot. */
 const REPLAYED_ENTRY_BYTES = 4096;
 /** Fewer entries are replayed in a fraction of a second. */
 const MIN_LOG_ENTRIES = 4096;
-/** For a lagging follower, the leader lets its log grow to this multiple of the live data. */
-const LAG_FACTOR = 2;
+/**
+ * The log may grow to this multiple of the live data for a lagging follower, and during a migration, whose
+ * end makes a snapshot of both its shards obsolete.
+ */
+const MAX_LOG_FACTOR = 2;
 /** The number of calls of `freeGarbage` without a command after which the replica counts as idle. */
 const IDLE_ROUNDS = 3;
 /** After so many calls without a command, the remaining gaps cannot be closed. */
@@ -59,17 +67,26 @@ export interface ReplicaUsage {
   readonly heapBytes: number;
 }
 
+/** What the table's record says about the shard. */
+export interface ShardOutlook {
+  /** Whether it is the source or the target of a migration. */
+  readonly isMigrating: boolean;
+  readonly partBytes: number;
+}
+
 /** The counters of a replica at the time of a snapshot. */
 interface SnapshotMark {
   readonly index: number;
   readonly commands: number;
   readonly appliedBytes: number;
   readonly storeBytes: number;
+  readonly dataBytes: number;
 }
 
 export class ReplicaSpace {
   readonly #node: RaftNode;
   readonly #holds: ScanHolds;
+  readonly #outlook: () => ShardOutlook;
   /** The latest durable snapshot. */
   #snapshot: SnapshotMark;
   /** The snapshot that is being written, and for how many rounds it is still awaited. */
@@ -78,9 +95,15 @@ export class ReplicaSpace {
   #commands = 0;
   #idleRounds = 0;
 
-  constructor(node: RaftNode, clock: Pick<Clock, 'nowMs'>, onCommand: () => void) {
+  constructor(
+    node: RaftNode,
+    clock: Pick<Clock, 'nowMs'>,
+    onCommand: () => void,
+    outlook: () => ShardOutlook,
+  ) {
     const store = node.sharedStore;
     this.#node = node;
+    this.#outlook = outlook;
     this.#holds = new ScanHolds(store, clock);
     // What has been replayed by now is part of the log, or it would grow with every restart.
     this.#snapshot = { ...this.#markAt(node.status().snapshotIndex), appliedBytes: 0 };
@@ -141,16 +164,25 @@ export class ReplicaSpace {
     const followers = Object.values(status.followers);
     // A new snapshot would restart the transfer of the present one.
     if (followers.some(({ progress }) => progress.startsWith('snapshot.taking'))) return false;
-    const share = this.#idleRounds >= IDLE_ROUNDS ? LOG_SHARE.idle : LOG_SHARE.busy;
     const hasLaggard = followers.some(({ nextIndex }) => nextIndex <= status.lastApplied);
-    const limit = Math.max(MIN_LOG_BYTES, liveBytes * (hasLaggard ? LAG_FACTOR : share));
     const logBytes = local.appliedBytes - this.#snapshot.appliedBytes;
+    const share = hasLaggard ? MAX_LOG_FACTOR : this.#logShare(logBytes);
+    const limit = Math.max(MIN_LOG_BYTES, liveBytes * share);
     // Deletions add little to the log, but leave their rows in the last snapshot.
     const hasShrunk = this.#snapshot.storeBytes > MIN_LOG_BYTES + 2 * bytes;
     // This caps the replay after a restart if the entries are many and small.
     const maxEntries = Math.max(MIN_LOG_ENTRIES, liveBytes / REPLAYED_ENTRY_BYTES);
     const isSlowToReplay = !hasLaggard && status.lastApplied - status.snapshotIndex > maxEntries;
     return logBytes > limit || hasShrunk || isSlowToReplay;
+  }
+
+  #logShare(logBytes: number): number {
+    const { isMigrating, partBytes } = this.#outlook();
+    if (isMigrating) return MAX_LOG_FACTOR;
+    if (this.#idleRounds >= IDLE_ROUNDS) return LOG_SHARE.idle;
+    const { dataBytes } = this.#node.sharedStore.local;
+    const isGrowing = dataBytes - this.#snapshot.dataBytes > logBytes / 2;
+    return isGrowing && dataBytes > partBytes * BEFORE_SPLIT.fill ? BEFORE_SPLIT.logShare : LOG_SHARE.busy;
   }
 
   #followSnapshots({ snapshotIndex }: NodeStatus): void {
@@ -165,7 +197,7 @@ export class ReplicaSpace {
   }
 
   #markAt(index: number): SnapshotMark {
-    const { appliedBytes, storeBytes } = this.#node.sharedStore.local;
-    return { index, commands: this.#commands, appliedBytes, storeBytes };
+    const { appliedBytes, storeBytes, dataBytes } = this.#node.sharedStore.local;
+    return { index, commands: this.#commands, appliedBytes, storeBytes, dataBytes };
   }
 }

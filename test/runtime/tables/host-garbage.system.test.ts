@@ -5,7 +5,11 @@ import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { put } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';
-import { ReplicaSpace, shardCompactionLimits } from '../../../runtime/tables/replica-space.ts';
+import {
+  ReplicaSpace,
+  type ShardOutlook,
+  shardCompactionLimits,
+} from '../../../runtime/tables/replica-space.ts';
 import { holdKey } from '../../../runtime/tables/scan-holds.ts';
 import { VirtualHosts } from '../groups/virtual-hosts.ts';
 import { MachineCluster } from '../member/machines/machine-cluster.ts';
@@ -44,18 +48,31 @@ it('writes are refused while the logs would overfill the heap, until a snapshot 
   await hosts.settle(table.set('page0/0', 2));
 });
 
+const STABLE: ShardOutlook = { isMigrating: false, partBytes: Infinity };
+
 /** The leader's replica of a shard. */
-async function replica() {
+async function replica(outlook = () => STABLE) {
   const cluster = await MachineCluster.open({ compactionLimits: shardCompactionLimits });
   const node = cluster.node('n1');
-  const space = new ReplicaSpace(node, cluster.clock, () => {});
+  const space = new ReplicaSpace(node, cluster.clock, () => {}, outlook);
   const rows = openMap<number>(node, 'rows');
   const writeAll = () => cluster.until(Promise.all(keys.map((key) => rows.set(key, 0))));
   const freeGarbage = async (isTight: boolean) => {
     space.freeGarbage(true, isTight);
     await cluster.wait(300);
   };
-  return { cluster, node, space, writeAll, freeGarbage };
+  /** Writes rows of 50 kB, and resolves with the number of entries after the snapshot. */
+  const writeRows = async (count: number, keyOf: (at: number) => number) => {
+    for (let at = 0; at < count; at += 1) {
+      await cluster.until(
+        node.sharedStore.attempt(put(`row${keyOf(at)}` as ByteString, new Uint8Array(50_000))),
+      );
+      await freeGarbage(false);
+    }
+    const { lastApplied, snapshotIndex } = node.status();
+    return lastApplied - snapshotIndex;
+  };
+  return { cluster, node, space, writeAll, writeRows, freeGarbage };
 }
 
 it('the log is kept for a follower that receives a snapshot, unless memory is tight', async () => {
@@ -97,21 +114,62 @@ it('many small entries get a snapshot before their size calls for one', async ()
 });
 
 it('a busy shard that only gets new rows has most of them in its snapshot', async () => {
-  const { cluster, node, freeGarbage } = await replica();
+  const { writeRows } = await replica();
 
-  for (let row = 0; row < 40; row += 1) {
-    await cluster.until(node.sharedStore.attempt(put(`row${row}` as ByteString, new Uint8Array(50_000))));
-    await freeGarbage(false);
-  }
+  const loggedCount = await writeRows(40, (at) => at);
 
-  const { lastApplied, snapshotIndex } = node.status();
-  expect(lastApplied - snapshotIndex).toBeLessThanOrEqual(10);
+  expect(loggedCount).toBeLessThanOrEqual(10);
+});
+
+it('the target of a migration gets its snapshot when the migration has ended', async () => {
+  let isMigrating = true;
+  const { writeRows } = await replica(() => ({ ...STABLE, isMigrating }));
+  const loggedCount = await writeRows(40, (at) => at);
+
+  isMigrating = false;
+
+  expect(loggedCount).toBeGreaterThanOrEqual(40);
+  expect(await writeRows(1, () => 40)).toBe(0);
+});
+
+it('the log of a migration that never ends stays below twice the rows', async () => {
+  const { writeRows } = await replica(() => ({ ...STABLE, isMigrating: true }));
+
+  const loggedCount = await writeRows(60, (at) => at % 10);
+
+  expect(loggedCount).toBeLessThan(30);
+});
+
+it.each([
+  { writes: 'new rows', keyOf: (at: number) => 40 + at, fewest: 35, most: 35 },
+  { writes: 'overwrites', keyOf: (at: number) => at, fewest: 0, most: 15 },
+])('a shard near partBytes puts off its snapshot only for new rows: $writes', async (each) => {
+  const { cluster, node, writeRows, freeGarbage } = await replica(() => ({
+    ...STABLE,
+    partBytes: 2_500_000,
+  }));
+  await writeRows(40, (at) => at);
+  node.trigger({ type: 'CompactionRequested' });
+  await cluster.wait(1000);
+  await freeGarbage(false);
+
+  const loggedCount = await writeRows(35, each.keyOf);
+  const laterCount = await writeRows(10, (at) => each.keyOf(35 + at));
+
+  expect(loggedCount).toBeGreaterThanOrEqual(each.fewest);
+  expect(loggedCount).toBeLessThanOrEqual(each.most);
+  expect(laterCount).toBeLessThanOrEqual(15);
 });
 
 it('the log that a restart has replayed counts towards the next snapshot', async () => {
   const { cluster, node, writeAll } = await replica();
   for (const _ of [1, 2]) await writeAll();
-  const space = new ReplicaSpace(node, cluster.clock, () => {});
+  const space = new ReplicaSpace(
+    node,
+    cluster.clock,
+    () => {},
+    () => STABLE,
+  );
 
   space.freeGarbage(true, false);
 

@@ -6,6 +6,7 @@
  * application command that happens to start with it is escaped with the same prefix.
  */
 
+import { claimHeadroom } from '../base/headroom.ts';
 import { SharedBuffer } from '../base/shared-buffer.ts';
 import { isBytes } from '../base/value-kinds.ts';
 
@@ -57,9 +58,10 @@ export function prefix(): Uint8Array {
 const buffer = new SharedBuffer();
 
 function marked(destination: number, payload: Uint8Array): Uint8Array {
-  const bytes = buffer.allocate(PREFIX_BYTES + 1 + payload.length);
+  const claimed = claimHeadroom(PREFIX_BYTES + 1, payload);
+  const bytes = claimed ?? buffer.allocate(PREFIX_BYTES + 1 + payload.length);
   bytes.set(PREFIX);
   bytes[PREFIX_BYTES] = destination;
-  bytes.set(payload, PREFIX_BYTES + 1);
+  if (claimed === undefined) bytes.set(payload, PREFIX_BYTES + 1);
   return bytes;
 }

@@ -6,8 +6,11 @@ import { type ByteString, writeByteString } from './byte-string.ts';
 const START_BYTES = 1024;
 /** Up to this size, a loop copies faster than `slice`. */
 const TINY_BYTES = 64;
-/** A buffer that has grown beyond this size is handed to the caller instead of being reused. */
-const KEEP_BYTES = 64 * 1024;
+/**
+ * A buffer that has grown beyond this size is handed to the caller instead of being reused. The writes of a
+ * table's migration fit into it.
+ */
+const KEEP_BYTES = 512 * 1024;
 
 /** A growing buffer, reused after each {@link finish}. */
 export class ByteWriter {
@@ -94,6 +97,14 @@ export class ByteWriter {
     copy.set(this.#bytes.subarray(0, this.#length));
     this.#length = 0;
     return copy;
+  }
+
+  /** Like {@link finish}, but `copy` makes the caller's array. */
+  finishWith(copy: (written: Uint8Array) => Uint8Array): Uint8Array {
+    const written = this.#bytes.subarray(0, this.#length);
+    this.#length = 0;
+    if (this.#bytes.length > KEEP_BYTES) this.#replace(START_BYTES);
+    return copy(written);
   }
 
   #copyTiny(length: number): Uint8Array {

@@ -4,7 +4,8 @@
  * 19 in `auth/`, 22 in `member/token-floor.ts`, and 255 in `page-query.ts`.
  */
 
-import { SharedBuffer } from '../base/shared-buffer.ts';
+import { withHeadroom } from '../base/headroom.ts';
+import { MAX_SHARED_BYTES, SharedBuffer } from '../base/shared-buffer.ts';
 import { AUTH, readAuthRequest, writeAuthRequest } from './auth/auth-requests.ts';
 import { type Caller, withCaller } from './auth/caller.ts';
 import { ByteReader, readItems } from './byte-reader.ts';
@@ -36,11 +37,18 @@ const buffer = new SharedBuffer();
  * machine checks that user's permissions; without one, the request comes from a server.
  */
 export function encodeRequest(request: KvRequest, caller?: Caller): Uint8Array {
-  const encoded = encode(request);
+  write(request);
+  const encoded = writer.finishIn(buffer);
   return caller === undefined ? encoded : withCaller(encoded, caller);
 }
 
-function encode(request: KvRequest): Uint8Array {
+/** Like `encodeRequest`, for a command to which headers will be added. */
+export function encodeWithHeadroom(command: KvCommand): Uint8Array {
+  write(command);
+  return writer.length > MAX_SHARED_BYTES ? writer.finishWith(withHeadroom) : writer.finishIn(buffer);
+}
+
+function write(request: KvRequest): void {
   switch (request.kind) {
     case 'compact':
       writer.byte(COMPACT);
@@ -90,7 +98,6 @@ function encode(request: KvRequest): Uint8Array {
     default:
       writeOperation(writer, request);
   }
-  return writer.finishIn(buffer);
 }
 
 function writeAnnouncement({ member, name, clientUrls }: AnnounceRequest): void {

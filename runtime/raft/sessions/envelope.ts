@@ -1,6 +1,7 @@
 /** The encoding of a SessionMachine's commands and responses. Numbers are little-endian doubles. */
 
 import { formatValue } from '../../base/format-value.ts';
+import { claimHeadroom } from '../../base/headroom.ts';
 import { atLeast, invalidArgument, type OptionTypes, validateOptions } from '../../base/option-checks.ts';
 
 /** A command for a SessionMachine. */
@@ -70,14 +71,15 @@ export function encodeCommand(command: SessionCommand): Uint8Array {
   const salt = 'salt' in command ? encodeNumber(command.salt) : new Uint8Array(0);
   const payload = 'payload' in command ? command.payload : salt;
   const start = 1 + numberBytes[command.kind];
-  const bytes = new Uint8Array(start + payload.length);
+  const claimed = claimHeadroom(start, payload);
+  const bytes = claimed ?? new Uint8Array(start + payload.length);
   bytes[0] = kinds.indexOf(command.kind);
   if ('session' in command) writeNumber(bytes, 1, command.session);
   if (command.kind === 'call') {
     writeNumber(bytes, 9, command.sequence);
     writeNumber(bytes, 17, command.acknowledged);
   }
-  bytes.set(payload, start);
+  if (claimed === undefined) bytes.set(payload, start);
   return bytes;
 }
 

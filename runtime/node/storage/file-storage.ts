@@ -69,6 +69,8 @@ export interface FileStorageOptions extends StorageIdentity {
    * overwritten, such as the shared log.
    */
   readonly onLostEntries?: ReplaySettings['onLostEntries'];
+  /** @internal Called for each entry that `open` reads. */
+  readonly onEntry?: ReplaySettings['onEntry'];
   /** @internal How many bytes of the latest batches stay in memory. Default: `segmentBytes`. */
   readonly recentBytes?: number;
   /** @internal */
@@ -85,6 +87,7 @@ const fileStorageOptions: TypesOf<FileStorageOptions> = {
   files: 'object',
   environment: 'unlisted',
   onLostEntries: 'unlisted',
+  onEntry: 'unlisted',
   recentBytes: 'unlisted',
   machineFiles: 'unlisted',
 };
@@ -354,6 +357,7 @@ export class FileStorage implements Storage {
       firstSegment,
       isNew: sequence === 1,
       onLostEntries,
+      onEntry: this.#options.onEntry,
       syncs,
     });
     const { recentBytes = location.segmentBytes } = this.#options;

@@ -41,8 +41,11 @@ const RESETS = 1;
 /** Flag: the batch is a second copy of the previous one. See "Startup" in ../README.md. */
 const REPEATS = 2;
 
-/** The buffer is reused, unless it has grown beyond this size and the last batch was smaller. */
-const RETAINED_BYTES = 4 * 1024 * 1024;
+/**
+ * The buffer is reused, unless it has grown beyond this size and the last batch was smaller. It grows by
+ * doubling, so this is twice a full batch of the shared log.
+ */
+const RETAINED_BYTES = 10 * 1024 * 1024;
 const SMALLEST_BYTES = 64 * 1024;
 
 /** A batch must fit into a segment, with its displaced bytes and the header of the segment. */

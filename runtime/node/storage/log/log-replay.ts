@@ -65,6 +65,8 @@ export interface ReplaySettings {
    * null, a gap is an error.
    */
   readonly onLostEntries: ((damage: DamagedStorageError, gap: LogGap) => void) | null;
+  /** Called for each readable entry, with a view of its command that is valid only during the call. */
+  readonly onEntry?: ((entry: LogEntry, command: Uint8Array) => void) | undefined;
 }
 
 interface LogGap {
@@ -345,7 +347,7 @@ export class LogReplay {
   }
 
   #applyEntries({ path, bytes }: SegmentFile, found: FoundBatch): DamageDescription | null {
-    const { currentTerm, codec } = this.#settings;
+    const { currentTerm, codec, onEntry } = this.#settings;
     const { header, offset } = found;
     const { sequence } = header;
     const batch = new StoredBatch({ path, offset, sequence }, this.batches);
@@ -355,7 +357,11 @@ export class LogReplay {
       // The term is saved before its entries, so an entry of a later term means that the vote file is stale.
       if (entry.term < lastTerm || entry.term > currentTerm) outOfTerm ??= entry;
       lastTerm = entry.term;
-      this.log.push(storedEntry(entry, batch, start));
+      // From here on, the entry would read its command from the disk again.
+      const command = onEntry && entry.command;
+      const stored = storedEntry(entry, batch, start);
+      this.log.push(stored);
+      if (command !== undefined) onEntry?.(stored, command);
     });
     if (rejection !== null)
       return { expected: `the ${header.entryCount} entries of batch ${sequence}`, actual: rejection };

@@ -41,6 +41,8 @@ export class Extent {
    * outside the extent.
    */
   #held: readonly LogEntry[] = [];
+  /** What `preload` has decoded, until `open` takes it. May include entries outside the extent. */
+  #preloaded: readonly LogEntry[] | undefined;
 
   constructor(record: LogEntry, entries: SealedEntries, codec: EntryCodec, range = wholeRange(entries)) {
     this.record = record;
@@ -52,7 +54,9 @@ export class Extent {
 
   within(first: number, last: number): Extent {
     const range = { first: Math.max(first, this.first), last: Math.min(last, this.last) };
-    return new Extent(this.record, this.#entries, this.#codec, range).holding(this.#held);
+    const part = new Extent(this.record, this.#entries, this.#codec, range).holding(this.#held);
+    part.#preloaded = this.#preloaded;
+    return part;
   }
 
   /** Remembers the LogEntry objects that the server holds, so that `movedTo` can point them at a copy. */
@@ -77,14 +81,21 @@ export class Extent {
     return moved;
   }
 
+  /** Verifies and decodes the entries while recovery has the record in memory. It keeps no view of `bytes`. */
+  preload(bytes: Uint8Array): void {
+    try {
+      this.#preloaded = this.#decode(bytes);
+    } catch (cause) {
+      // Only the entries' own group is to fail, and only if it still needs them. `open` finds that out.
+      if (!(cause instanceof DamagedStorageError)) throw cause;
+    }
+  }
+
   /** Loads the entries. Their commands are read lazily. */
   open(): LogEntry[] {
-    const source = new StoredRecord(this.record, this.#codec);
-    const entries = [...this.#walk()].map(({ entry, start }) => {
-      const opened = entry instanceof LogRecord ? entry : new LogRecord(entry, entry.command);
-      opened.keepSeal(source, start);
-      return opened;
-    });
+    const preloaded = this.#preloaded?.filter(({ index }) => index >= this.first && index <= this.last);
+    const entries = preloaded ?? this.#decode(this.record.command);
+    this.#preloaded = undefined;
     this.holding(entries);
     return entries;
   }
@@ -108,8 +119,18 @@ export class Extent {
     return this.record.command.subarray(positions[0]?.start ?? 0, positions.at(-1)?.next ?? 0);
   }
 
-  *#walk(): Generator<{ readonly entry: LogEntry; readonly start: number; readonly next: number }> {
-    const bytes = this.record.command;
+  #decode(bytes: Uint8Array): LogEntry[] {
+    const source = new StoredRecord(this.record, this.#codec);
+    return [...this.#walk(bytes)].map(({ entry, start }) => {
+      const opened = entry instanceof LogRecord ? entry : new LogRecord(entry, entry.command);
+      opened.keepSeal(source, start);
+      return opened;
+    });
+  }
+
+  *#walk(
+    bytes = this.record.command,
+  ): Generator<{ readonly entry: LogEntry; readonly start: number; readonly next: number }> {
     let { start } = this.#entries;
     for (let index = this.#entries.first; index <= this.last; index += 1) {
       const { entry, next } = openedAt(this.#codec, this.record, bytes, start);

@@ -2,7 +2,13 @@
 
 import { ByteReader } from '../../../../generated/messages/byte-reader.ts';
 import { ByteWriter } from '../../../../generated/messages/byte-writer.ts';
-import type { LogEntry, LogIndex, NodeId, Term } from '../../../../generated/vocabulary.ts';
+import {
+  type LogEntry,
+  type LogIndex,
+  LogRecord,
+  type NodeId,
+  type Term,
+} from '../../../../generated/vocabulary.ts';
 import { defined } from '../../../base/assert.ts';
 import type { EntryCodec } from '../../../raft/storage/entry-codec.ts';
 import type { LogStart, SaveBatch } from '../../../raft/storage/storage.ts';
@@ -60,29 +66,39 @@ export interface SealedEntries {
   readonly start: number;
 }
 
-const BUFFER_BYTES = 64 * 1024;
-/**
- * A record starts in a new buffer if fewer bytes than this are left in the current one. The buffer grows for
- * a larger record.
- */
-const MIN_FREE_BYTES = 4096;
+/** The term of all records. The host's log is not replicated, so terms mean nothing in it. */
+export const TERM = 1 as Term;
 
-/** Successive records share a buffer, because allocating one each would cost more than encoding them. */
-const writer = new ByteWriter(BUFFER_BYTES);
-let recordStart = 0;
+/**
+ * All records are encoded in this one buffer, so the result of an `encode` function is valid only until the
+ * next call of one. New buffers would trigger full garbage collections while a table is loaded.
+ */
+const writer = new ByteWriter();
 const reader = new ByteReader();
+
+/** Copies the record that was just encoded into an entry of the host's log, and releases its buffer. */
+export function recordEntry(codec: EntryCodec, index: number, record: Uint8Array): LogEntry {
+  const fields = { term: TERM, index: index as LogIndex, kind: 'command', configuration: null } as const;
+  const sealed = new LogRecord(fields, record);
+  codec.sealed(sealed);
+  // A codec need not point the entry at its copy.
+  const entry = sealed.sealSource === null ? new LogRecord(fields, record.slice()) : sealed;
+  // Code that still uses the buffer now fails in every test, and not only if another record follows in time.
+  record.fill(0xff);
+  return entry;
+}
 
 export function encodeOpened({ group, name, initialVoters }: Omit<NewGroup, 'kind'>): Uint8Array {
   writeHeader('opened', group);
   writer.text(name);
   writer.integer(initialVoters.length);
   for (const voter of initialVoters) writer.text(voter);
-  return writer.bytes(recordStart);
+  return writer.bytes();
 }
 
 export function encodeRemoved(group: number): Uint8Array {
   writeHeader('removed', group);
-  return writer.bytes(recordStart);
+  return writer.bytes();
 }
 
 export function encodeSaved(
@@ -104,12 +120,12 @@ export function encodeSaved(
     writer.boolean(logStart.keepsRest);
   }
   writer.integer(entries.length);
-  if (entries.length === 0) return writer.bytes(recordStart);
+  if (entries.length === 0) return writer.bytes();
   writer.integer(defined(entries[0]).index);
   const copy = (source: Uint8Array, start: number, end: number) => writer.rawPart(source, start, end);
   if (codec.copySealed !== undefined) codec.copySealed(entries, copy);
   else for (const entry of entries) writer.raw(codec.sealed(entry));
-  return writer.bytes(recordStart);
+  return writer.bytes();
 }
 
 /** `sealed` holds `count` encoded entries, starting with the index `first`. */
@@ -122,7 +138,7 @@ export function encodeCopied(
   writer.integer(count);
   writer.integer(first);
   writer.raw(sealed);
-  return writer.bytes(recordStart);
+  return writer.bytes();
 }
 
 export function encodeList({ first, groups, changes }: Omit<BatchList, 'kind' | 'group'>): Uint8Array {
@@ -132,10 +148,10 @@ export function encodeList({ first, groups, changes }: Omit<BatchList, 'kind' | 
   for (const group of groups) writer.integer(group);
   writer.integer(changes.length);
   for (const change of changes) writer.blob(change);
-  return writer.bytes(recordStart);
+  return writer.bytes();
 }
 
-/** Returns null if the bytes are not a valid record. */
+/** Returns null if the bytes are not a valid record. The result has no view of them. */
 export function decodeRecord(bytes: Uint8Array): GroupRecord | null {
   reader.open(bytes, 0, bytes.length);
   const kind = reader.oneOf('kind', KINDS);
@@ -145,8 +161,7 @@ export function decodeRecord(bytes: Uint8Array): GroupRecord | null {
 }
 
 function writeHeader(kind: GroupRecord['kind'], group: number): void {
-  if (writer.length > BUFFER_BYTES - MIN_FREE_BYTES) writer.release();
-  recordStart = writer.length;
+  writer.reset();
   writer.u8(KINDS.indexOf(kind));
   writer.integer(group);
 }
@@ -168,7 +183,10 @@ function readList(): BatchList {
     reader.integer('group'),
   );
   const count = reader.itemCount('changes', MAX_GROUPS);
-  const changes = Array.from({ length: count }, () => reader.blob('change', MAX_CHANGE_BYTES));
+  const changes = Array.from(
+    { length: count },
+    () => new Uint8Array(reader.blob('change', MAX_CHANGE_BYTES)),
+  );
   return { kind: 'listed', group: 0, first, groups, changes };
 }
 
@@ -205,14 +223,14 @@ export class BatchTracker {
   #changes: Uint8Array[] = [];
 
   /** Call with each record of the log, in order. */
-  track({ index, command }: LogEntry, { kind, group }: GroupRecord): void {
+  track(entry: LogEntry, { kind, group }: GroupRecord): void {
     if (kind === 'listed' || this.#first === 0) {
-      this.#first = index;
+      this.#first = entry.index;
       this.#groups.clear();
       this.#changes = [];
     }
     if (kind !== 'listed') this.#groups.add(group);
-    if (kind === 'opened' || kind === 'removed') this.#changes.push(command);
+    if (kind === 'opened' || kind === 'removed') this.#changes.push(entry.command);
   }
 
   /** The `listed` record that starts the next batch. Null if there has been no batch. */

@@ -52,6 +52,10 @@ export class GroupStorage implements Storage {
     this.#options = options;
   }
 
+  /**
+   * Usually leaves the blocks of the snapshot to `readSnapshot`, which verifies them during the restore that
+   * must follow. That saves reading them twice.
+   */
   async open(): Promise<DiskImage> {
     try {
       return await this.#open();
@@ -78,7 +82,9 @@ export class GroupStorage implements Storage {
     const snapshots = new SnapshotDirectory({ files, directory, identity }, health);
     this.#log = group;
     this.#snapshots = snapshots;
-    snapshots.open();
+    // An older snapshot or an incomplete one is about to be deleted, and might be the only intact copy.
+    const isTidy = files.list(directory).filter((file) => file !== VOTE_FILE).length <= 1;
+    snapshots.open(isTidy);
     snapshots.assertNoGap(group.before);
     snapshots.removeOlder();
     // A crash leaves the snapshot that was being written.
@@ -87,7 +93,7 @@ export class GroupStorage implements Storage {
     if (entries === undefined) throw missingEntries(directory, group);
     await this.#recoverVote(group, directory);
     const { metadata: snapshot } = snapshots;
-    const kept = await this.#reconcileWithSnapshot(group, snapshot, entries);
+    const kept = await this.#reconcileWithSnapshot(group, snapshots, entries);
     return { currentTerm: group.currentTerm, votedFor: group.votedFor, snapshot, log: kept };
   }
 
@@ -190,10 +196,13 @@ export class GroupStorage implements Storage {
    */
   async #reconcileWithSnapshot(
     log: GroupLog,
-    snapshot: SnapshotMetadata | null,
+    snapshots: SnapshotDirectory,
     entries: readonly LogEntry[],
   ): Promise<readonly LogEntry[]> {
+    const { metadata: snapshot } = snapshots;
     if (snapshot === null || continuesSnapshot(snapshot, { before: log.before, entries })) return entries;
+    // A damaged snapshot must not replace the log.
+    snapshots.verifyBlocks();
     const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot;
     const logStart = { index, term, keepsRest: false };
     await this.#options.log.save(log, { termAndVote: null, logStart, entries: [] });

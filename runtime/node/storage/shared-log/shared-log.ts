@@ -8,7 +8,6 @@ import {
   type LogIndex,
   LogRecord,
   simpleConfiguration,
-  type Term,
 } from '../../../../generated/vocabulary.ts';
 import { defined } from '../../../base/assert.ts';
 import { BrokenInvariantError, InvalidOptionsError } from '../../../base/errors.ts';
@@ -33,6 +32,8 @@ import {
   encodeRemoved,
   encodeSaved,
   type GroupRecord,
+  recordEntry,
+  TERM,
 } from './group-record.ts';
 import { entriesPerRecord, LogSize, storedBytesOf, withoutSizeLimit } from './log-size.ts';
 
@@ -47,8 +48,6 @@ export interface SharedLogOptions extends FileStorageOptions {
   readonly recordBytes?: number;
 }
 
-/** The term of all records. The host's log is not replicated, so terms mean nothing in it. */
-const TERM = 1 as Term;
 /** A batch takes no further writes once it has this many bytes. */
 const BYTES_PER_BATCH = 4 * 1024 * 1024;
 /** A compaction leaves the rest of each batch to the groups' own writes. */
@@ -71,10 +70,17 @@ interface QueuedRecord {
   readonly continues: boolean;
 }
 
-/** A record of the current batch, with its encoding. */
+/** A record of the current batch. */
 interface BatchedRecord {
-  readonly queued: QueuedRecord;
-  readonly command: Uint8Array;
+  /** Null for the `listed` record. */
+  readonly queued: QueuedRecord | null;
+  readonly entry: LogEntry;
+}
+
+interface DecodedRecord {
+  /** Null if the bytes are not a record. */
+  readonly record: GroupRecord | null;
+  readonly extent: Extent | null;
 }
 
 /** A durable record whose entries are in memory. */
@@ -118,6 +124,8 @@ export class SharedLog {
   #damage: DamagedStorageError | null = null;
   /** The gaps that are due to a file that was cut short, by the index of the record after each. */
   readonly #cuts = new Map<number, DamagedStorageError>();
+  /** The records that recovery has decoded while it read the segments, so that `load` need not read them. */
+  readonly #recovered = new Map<LogEntry, DecodedRecord>();
   /** Why a compaction has failed for good. The log cannot be compacted any more, so all writes fail. */
   #failure: unknown = null;
 
@@ -134,6 +142,11 @@ export class SharedLog {
         this.#damage ??= damage;
         if (cut !== null) this.#cuts.set(nextIndex, cut);
       },
+      onEntry: (entry, command) => {
+        const decoded = this.#decode(entry, command);
+        decoded.extent?.preload(command);
+        this.#recovered.set(entry, decoded);
+      },
     });
   }
 
@@ -143,6 +156,7 @@ export class SharedLog {
     if (image.currentTerm === 0)
       await this.#disk.write({ ...emptyBatch, termAndVote: { currentTerm: TERM, votedFor: null } });
     this.load({ image, readSnapshot: (offset, maxBytes) => this.#disk.readSnapshot(offset, maxBytes) });
+    this.#recovered.clear();
   }
 
   /** Recovers `groups` from the stored data. Call it instead of `open` to read a log without changing it. */
@@ -309,29 +323,35 @@ export class SharedLog {
     if (records.length === 0 && this.#newStart === null) return;
     this.#isWriting = true;
     await this.#writeRecords(records).catch((cause: unknown) => {
-      for (const { queued } of records) queued.failed(cause);
+      for (const { queued } of records) queued?.failed(cause);
     });
     this.#isWriting = false;
     if (this.#copies.length + this.#queue.length > 0) this.#scheduleWrite();
     if (this.#mayHaveGarbage) this.#compactIfUseful();
   }
 
-  /** Removes the records of the next batch from the queues. */
+  /** Removes the records of the next batch from the queues, and puts the `listed` record before them. */
   #takeBatch(): BatchedRecord[] {
     const records: BatchedRecord[] = [];
+    const add = (queued: QueuedRecord | null, record: Uint8Array) => {
+      const index = this.#lastRecord + 1 + records.length;
+      records.push({ queued, entry: recordEntry(this.#options.codec, index, record) });
+    };
+    const list = this.#lastBatch.encode();
+    if (list !== null) add(null, list);
     let bytes = 0;
     for (const queue of [this.#copies, this.#queue]) {
       // Keep the records of one write in one batch. A batch is atomic, so a crash or a full disk loses all of
       // them or none.
-      while (queue.length > 0 && (bytes < BYTES_PER_BATCH || records.at(-1)?.queued.continues === true)) {
+      while (queue.length > 0 && (bytes < BYTES_PER_BATCH || records.at(-1)?.queued?.continues === true)) {
         const next = defined(queue.shift());
         const command = this.#encode(next);
         bytes += command?.length ?? 0;
         if (command === null) next.written(null);
-        else records.push({ queued: next, command });
+        else add(next, command);
       }
     }
-    return records;
+    return records.some(({ queued }) => queued !== null) ? records : [];
   }
 
   #encode({ encode, failed }: QueuedRecord): Uint8Array | null {
@@ -346,11 +366,7 @@ export class SharedLog {
 
   async #writeRecords(records: readonly BatchedRecord[]): Promise<void> {
     if (this.#failure !== null) throw this.#failure;
-    const list = records.length > 0 ? this.#lastBatch.encode() : null;
-    const commands = records.map(({ command }) => command);
-    if (list !== null) commands.unshift(list);
-    const first = this.#lastRecord + 1;
-    const entries = commands.map((command, at) => recordEntry(first + at, command));
+    const entries = records.map(({ entry }) => entry);
     const logStart = this.#newStart;
     await this.#disk.write({ termAndVote: null, logStart, entries: [entries] });
     // The state in memory changes only now that the batch is durable, so a failed write leaves no trace.
@@ -358,15 +374,15 @@ export class SharedLog {
       this.#newStart = null;
       this.#size.dropUpTo(logStart.index);
     }
-    const applied = list === null ? entries : entries.slice(1);
-    if (list !== null) this.#apply(defined(entries[0]));
-    for (const [at, { queued }] of records.entries())
-      queued.written(this.#apply(defined(applied[at]), queued.entries));
+    for (const { queued, entry } of records) {
+      const extent = this.#apply(entry, queued?.entries);
+      queued?.written(extent);
+    }
   }
 
   /** Applies a durable record to the state in memory, and returns its extent. */
   #apply(entry: LogEntry, held = noEntries): Extent | null {
-    const record = decodeRecord(entry.command);
+    const { record, extent } = this.#recovered.get(entry) ?? this.#decode(entry, entry.command);
     if (record === null) throw this.#damaged(entry, 'something else');
     this.#lastRecord = entry.index;
     // A compaction must not trigger the next one through its own copies, or a small log would never be idle.
@@ -376,8 +392,7 @@ export class SharedLog {
     this.#lastBatch.track(entry, record);
     const log = this.#byNumber.get(record.group);
     if (log !== undefined) {
-      const extent = this.#extentOf(entry, record)?.holding(held) ?? null;
-      this.#applyTo(log, record, extent);
+      this.#applyTo(log, record, extent?.holding(held) ?? null);
       if (extent !== null && held.length > 0)
         this.#recent.add({ log, extent, entries: held, byteLength: LogRecord.sizeOf(entry) });
       return extent;
@@ -390,9 +405,10 @@ export class SharedLog {
     return null;
   }
 
-  #extentOf(entry: LogEntry, record: GroupRecord): Extent | null {
-    const entries = 'entries' in record ? record.entries : null;
-    return entries === null ? null : new Extent(entry, entries, this.#options.codec);
+  #decode(entry: LogEntry, command: Uint8Array): DecodedRecord {
+    const record = decodeRecord(command);
+    const entries = record !== null && 'entries' in record ? record.entries : null;
+    return { record, extent: entries === null ? null : new Extent(entry, entries, this.#options.codec) };
   }
 
   #applyTo(log: GroupLog, record: GroupRecord, extent: Extent | null): void {
@@ -511,11 +527,6 @@ export class SharedLog {
 
 const noEntries: readonly LogEntry[] = [];
 const emptyBatch: SaveBatch = { termAndVote: null, logStart: null, entries: [] };
-
-function recordEntry(index: number, command: Uint8Array): LogEntry {
-  const fields = { term: TERM, index: index as LogIndex, kind: 'command', configuration: null } as const;
-  return new LogRecord(fields, command);
-}
 
 /** The metadata of all groups, stored as JSON. Field names are fixed. */
 interface Checkpoint {

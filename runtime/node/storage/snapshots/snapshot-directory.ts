@@ -70,20 +70,27 @@ export class SnapshotDirectory {
    * Finds and verifies the newest snapshot, without modifying anything. Throws DamagedStorageError or
    * ForeignStorageError if it is invalid. It never falls back to an older snapshot, because the log entries
    * that follow it may already be compacted. The snapshot's term may exceed the persisted `currentTerm`.
+   *
+   * @param skipsBlocks Leaves the blocks to `read` and `verifyBlocks`. Delete nothing until they are verified.
    */
-  open(): void {
+  open(skipsBlocks = false): void {
     const { files, directory, identity } = this.#location;
     const newest = this.#names().at(-1);
     if (newest === undefined) return;
     const path = join(directory, newest);
     const reader = SnapshotReader.open(files, path);
     this.#current = reader;
-    reader.verify(identity);
+    reader.verifyHeader(identity);
+    if (!skipsBlocks) reader.verifyBlocks();
     if (reader.saveId === undefined || this.#machine !== undefined) return;
     throw invalidArgument(
       `Cannot open ${directory}: its state machine is on disk, and only that can read its files. Pass the ` +
         'result of onDisk() to openNode, as before.',
     );
+  }
+
+  verifyBlocks(): void {
+    this.#current?.verifyBlocks();
   }
 
   /** Like `open`, and checks that the machine has the files of that snapshot. A full one will replace them. */

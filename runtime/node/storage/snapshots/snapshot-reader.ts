@@ -63,8 +63,8 @@ export class SnapshotReader {
     return this.#header.saveId;
   }
 
-  /** Verifies the whole file. Throws ForeignStorageError, or DamagedStorageError for the first problem. */
-  verify(identity: StorageIdentity): void {
+  /** Verifies all but the blocks. Throws ForeignStorageError, or DamagedStorageError for the first problem. */
+  verifyHeader(identity: StorageIdentity): void {
     const { path } = this;
     const header = this.#header;
     checkOwner(path, header, identity);
@@ -81,7 +81,11 @@ export class SnapshotReader {
         actual: `${fileBytes - offset} bytes more`,
       });
     }
-    for (let block = 0; block * BLOCK_BYTES < header.metadata.bytes; block += 1) this.#block(block);
+  }
+
+  /** Throws DamagedStorageError for the first damaged block, as `read` does when it reaches that block. */
+  verifyBlocks(): void {
+    for (let block = 0; block * BLOCK_BYTES < this.metadata.bytes; block += 1) this.#block(block);
   }
 
   /** Returns at most 1 MiB, in `buffer` if there is one. */

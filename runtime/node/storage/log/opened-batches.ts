@@ -22,6 +22,12 @@ const WINDOW_BYTES = 320 * 1024;
 /** The cache has two generations of about this size. When the newer one is full, the older one is dropped. */
 const CACHE_GENERATION_BYTES = 1024 * 1024;
 
+/**
+ * A record of the shared log of this size is read alone, even if it follows the previous one. The rest of its
+ * batch may have megabytes of other groups' records, which are obsolete or needed much later.
+ */
+const ALONE_BYTES = 2048;
+
 /** An upper bound for the encoding of a command entry, without its command. */
 const ENTRY_HEAD_BYTES = 64;
 
@@ -88,7 +94,7 @@ export class OpenedBatches {
     if (last?.start === start) return last.command;
     const isInSequence = start === (last?.next ?? HEADER_BYTES);
     const isCached = this.#cache.has(sequence) || this.#previousCache.has(sequence);
-    const isAlone = this.#isShared && !isInSequence && !isCached;
+    const isAlone = this.#isShared && !isCached && (!isInSequence || commandBytes >= ALONE_BYTES);
     const alone = isAlone ? this.#readAlone(location, start, commandBytes) : null;
     const { entry, next } = alone ?? this.#readWithBatch(location, start, commandBytes);
     this.#lastCommand = { sequence, start, next, command: entry.command };

@@ -23,6 +23,7 @@ import { removeLeftovers } from '../log/segment-supply.ts';
 import { SnapshotDirectory } from '../snapshots/snapshot-directory.ts';
 import { VoteFile } from '../vote-file.ts';
 import type { GroupLog } from './group-log.ts';
+import { MemoryReservation } from './memory-reservation.ts';
 import type { SharedLog } from './shared-log.ts';
 
 export interface GroupStorageOptions {
@@ -44,6 +45,8 @@ export class GroupStorage implements Storage {
   #log: GroupLog | null = null;
   /** The fallback file for the term and vote. Null until the disk is full for the first time. */
   #votes: VoteFile | null = null;
+  /** For the restore of the snapshot that `open` has found. */
+  #reservation: MemoryReservation | null = null;
   #failure: RaftError | null = null;
   #pendingWrite: Promise<void> | null = null;
 
@@ -94,6 +97,7 @@ export class GroupStorage implements Storage {
     await this.#recoverVote(group, directory);
     const { metadata: snapshot } = snapshots;
     const kept = await this.#reconcileWithSnapshot(group, snapshots, entries);
+    this.#reservation = new MemoryReservation(snapshot?.bytes ?? 0);
     return { currentTerm: group.currentTerm, votedFor: group.votedFor, snapshot, log: kept };
   }
 
@@ -136,13 +140,16 @@ export class GroupStorage implements Storage {
   }
 
   readSnapshot(offset: number, maxBytes: number, buffer?: Uint8Array): Uint8Array {
-    return this.#usable().snapshots.read(offset, maxBytes, buffer);
+    const chunk = this.#usable().snapshots.read(offset, maxBytes, buffer);
+    this.#reservation?.free(chunk.length);
+    return chunk;
   }
 
   async close(): Promise<void> {
     // The caller of `write` gets its error.
     await this.#pendingWrite?.catch(() => undefined);
     this.#log = null;
+    this.#reservation?.free();
     this.#votes?.close();
     this.#votes = null;
     await this.#snapshots?.close();

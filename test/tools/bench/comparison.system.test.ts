@@ -3,8 +3,8 @@ import { installedEtcd, otherCheckout } from '../../../tools/bench/compared-prog
 import { programFigures } from '../../../tools/bench/comparison-bench.ts';
 import { linesOfComparison } from '../../../tools/bench/comparison-reports.ts';
 import { libraryWorkloads } from '../../../tools/bench/library-workloads.ts';
-import { tableWorkloads } from '../../../tools/bench/table-workloads.ts';
 import { measureLoad } from '../../../tools/bench/load.ts';
+import { tableWorkloads } from '../../../tools/bench/table-workloads.ts';
 import { workloadNamed } from '../../../tools/bench/workloads.ts';
 import { repository } from '../../../tools/build/repository.ts';
 import { newDirectory } from '../../setup/new-directory.ts';

@@ -104,7 +104,10 @@ export class ByteWriter {
     const written = this.#bytes.subarray(0, this.#length);
     this.#length = 0;
     if (this.#bytes.length > KEEP_BYTES) this.#replace(START_BYTES);
-    return copy(written);
+    const result = copy(written);
+    // A result that is still a view of the buffer now fails in every test.
+    written.fill(0xff);
+    return result;
   }
 
   #copyTiny(length: number): Uint8Array {

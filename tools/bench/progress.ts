@@ -30,7 +30,7 @@ const FASTER_SHARE = 0.95;
 /** One round without a gain may just have met a garbage collection or a snapshot. */
 const STEADY_ROUNDS = 2;
 
-/** Repeats a measurement until its cost has stopped falling, so that later ones do not measure the compiler. */
+/** Repeats a measurement until its cost has stopped falling, which it does while V8 optimizes the code. */
 export async function warmUp(measureCost: () => Promise<number>): Promise<void> {
   let best = Number.POSITIVE_INFINITY;
   for (let steadyRounds = 0; steadyRounds < STEADY_ROUNDS; ) {

@@ -63,7 +63,7 @@ export class SnapshotReader {
     return this.#header.saveId;
   }
 
-  /** Verifies all but the blocks. Throws ForeignStorageError, or DamagedStorageError for the first problem. */
+  /** Verifies all but the blocks. Throws ForeignStorageError or DamagedStorageError. */
   verifyHeader(identity: StorageIdentity): void {
     const { path } = this;
     const header = this.#header;

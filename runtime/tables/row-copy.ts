@@ -48,11 +48,28 @@ export interface MigratingShards {
   readonly holdWritesWhile: (isBehind: () => boolean) => void;
 }
 
+/**
+ * Lists only the keys. A page with values is copied several times on its way, and the store could no longer
+ * reuse the memory of those values once the source has deleted them.
+ */
+class RowChanges extends MapChanges {
+  #hasListed = false;
+
+  override get readsValuesLater(): boolean {
+    return !this.#hasListed || super.readsValuesLater;
+  }
+
+  override end(): void {
+    this.#hasListed = true;
+    super.end();
+  }
+}
+
 export class RowCopy {
   readonly #shards: MigratingShards;
   readonly #isOurs: Comparison;
   /** Reads the values of a large range only when it is their turn, or the host would hold them twice. */
-  readonly #changes = new MapChanges();
+  readonly #changes = new RowChanges();
   readonly #follower: RangeFollower;
   /** The size of a round. More than the links can carry would only delay the reads that share them. */
   readonly #limit = new FlightLimit();

@@ -129,7 +129,9 @@ export class LocalReplicas {
     replica.running = { node, advisor };
     void runShard({ name, id, node, advisor, tables }).then(() => this.#writes.delete(id));
     tables.space.track(id, node, () => {
-      const record = defined(tables.record(name));
+      // The replica of a dropped table runs until it is removed.
+      const record = tables.record(name);
+      if (record === undefined) return { isMigrating: false, partBytes: Number.POSITIVE_INFINITY };
       return { isMigrating: isBusy(record, id), partBytes: record.partBytes };
     });
     const client = tables.clientOf(store, replica, name);

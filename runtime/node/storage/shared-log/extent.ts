@@ -5,6 +5,9 @@ import { type EntryCodec, viewBefore } from '../../../raft/storage/entry-codec.t
 import { DamagedStorageError } from '../../../raft/storage/storage-errors.ts';
 import type { SealedEntries } from './group-record.ts';
 
+/** A decoded entry takes about 100 bytes, so preloading takes at most a tenth of the log's size. */
+const MIN_PRELOADED_ENTRY_BYTES = 1024;
+
 /** Reads commands from a record on demand. The host's log has the record in memory or reads it from disk. */
 class StoredRecord implements StoredEntries {
   readonly #record: LogEntry;
@@ -83,6 +86,8 @@ export class Extent {
 
   /** Verifies and decodes the entries while recovery has the record in memory. It keeps no view of `bytes`. */
   preload(bytes: Uint8Array): void {
+    // Recovery does not know yet which records are obsolete. Millions of small entries would fill the heap.
+    if (bytes.length < MIN_PRELOADED_ENTRY_BYTES * this.#entries.count) return;
     try {
       this.#preloaded = this.#decode(bytes);
     } catch (cause) {

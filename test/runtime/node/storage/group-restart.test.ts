@@ -74,6 +74,22 @@ it('a host reads its log once to open it', async () => {
   expect(reads.mock.results.reduce((sum, { value }) => sum + value, 0)).toBeLessThan(1.4 * logBytes);
 });
 
+it('a host does not decode small entries, which could fill its heap, before their group opens', async () => {
+  const disk = new MemoryDisk('/data');
+  const before = await hostOn(disk);
+  const storage = before.group();
+  await storage.open();
+  await storage.write(voting(vote(1, 'n1'), entries(1, 200, { bytes: 8 })));
+  await storage.close();
+  await before.log.close();
+  const open = vi.fn(peersCodec.open);
+
+  const { group } = await hostOn(disk, { ...peersCodec, open });
+
+  expect(open.mock.calls.length).toBeLessThan(200);
+  expect((await group().open()).log).toHaveLength(200);
+});
+
 it('an entry that cannot be decoded is refused by its own group, and not by the host', async () => {
   const isEntryOfGroup = (bytes: Uint8Array, offset: number) => {
     const opened = peersCodec.open(bytes, offset, bytes.length);

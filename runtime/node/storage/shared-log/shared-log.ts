@@ -48,6 +48,8 @@ export interface SharedLogOptions extends FileStorageOptions {
   readonly recordBytes?: number;
 }
 
+/** About 30 MB of heap. `load` reads further records again: a log may have millions of obsolete ones. */
+const MAX_RECOVERED_RECORDS = 100_000;
 /** A batch takes no further writes once it has this many bytes. */
 const BYTES_PER_BATCH = 4 * 1024 * 1024;
 /** A compaction leaves the rest of each batch to the groups' own writes. */
@@ -143,6 +145,7 @@ export class SharedLog {
         if (cut !== null) this.#cuts.set(nextIndex, cut);
       },
       onEntry: (entry, command) => {
+        if (this.#recovered.size >= MAX_RECOVERED_RECORDS) return;
         const decoded = this.#decode(entry, command);
         decoded.extent?.preload(command);
         this.#recovered.set(entry, decoded);

@@ -108,7 +108,7 @@ async function restoreCluster(source: Machine, restore: string, launch: Launch) 
   return { first: members[0].machine, servers: members.map(({ server }) => server), settings };
 }
 
-const imageDirectory = inManual('backup.md', 'Backup and recovery', /(?<=In the image.*`)\/[^`]+/);
+const imageDirectory = inManual('backup.md', 'Backup and recovery', /(?<=Docker image.*`)\/[^`]+/);
 
 describe.each([
   { name: 'the unit', launch: unit, released: releasedUnit, directory: '$&' },

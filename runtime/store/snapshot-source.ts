@@ -7,6 +7,7 @@ import type { SnapshotSource } from '../raft/state-machine.ts';
 import { writeAuth } from './auth/auth-items.ts';
 import type { AuthContents, AuthState } from './auth/auth-state.ts';
 import { type ByteString, EMPTY_KEY, keyAfter } from './byte-string.ts';
+import { byKey, type ListedChange } from './change-history.ts';
 import { CheckingBuilder } from './checking-builder.ts';
 import type { KeyRecord, KeyVersion } from './key-record.ts';
 import type { KeyValueStore } from './key-value-store.ts';
@@ -70,6 +71,7 @@ export class KeyValueSnapshot implements SnapshotSource {
       leases,
       auth: auth.isUsed ? auth.contents() : undefined,
       listed: store.listed.upTo(store.readView.revision),
+      toSort: store.listed.toSort,
       sections,
       visited: 0,
     };
@@ -136,6 +138,8 @@ interface SnapshotState {
   readonly auth: AuthContents | undefined;
   /** The revisions whose changes are listed. */
   readonly listed: readonly number[];
+  /** The one of them that is listed in key order, or 0. */
+  readonly toSort: number;
   readonly sections: SectionWriter;
   /** The number of keys and leases visited for the current chunk. */
   visited: number;
@@ -203,15 +207,22 @@ function* writeLeases(state: SnapshotState): Generator<void, void> {
   }
 }
 
-/** The hold keeps the changes in the history, even if their revision is compacted meanwhile. */
-function* writeChanges({ sections, store }: SnapshotState, revision: number): Generator<void, void> {
+function* writeChanges(state: SnapshotState, revision: number): Generator<void, void> {
+  const { sections, store, toSort } = state;
   sections.byte(ITEM.listedRevision);
   sections.integer(revision);
-  for (const changes = store.changesFrom(revision); changes.revision === revision; changes.advance()) {
-    sections.byte(changes.isDeletion ? ITEM.listedDeletion : ITEM.listedPut);
-    sections.key(changes.key);
+  const changes = changesOf(store, revision);
+  for (const { key, isDeletion } of revision === toSort ? [...changes].sort(byKey) : changes) {
+    sections.byte(isDeletion ? ITEM.listedDeletion : ITEM.listedPut);
+    sections.key(key);
     while (sections.isFull) yield;
   }
+}
+
+/** The hold keeps the changes in the history, even if their revision is compacted meanwhile. */
+function* changesOf(store: KeyValueStore, revision: number): Generator<ListedChange, void> {
+  for (const changes = store.changesFrom(revision); changes.revision === revision; changes.advance())
+    yield { key: changes.key, isDeletion: changes.isDeletion };
 }
 
 /**

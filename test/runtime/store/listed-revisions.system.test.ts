@@ -32,6 +32,17 @@ it.each<[string, number, KvRequest[], number]>([
   expect(wholeOf(machineAt(version, ...requests).snapshot())[6]).toBe(format);
 });
 
+it('replicas list a revision from before that version in the same order, restored or not', () => {
+  const original = machineAt(2, put('a'), put('b'), txn([], [del('b'), put('c'), del('a')]), put('d'));
+  const replicas = [original, restored(wholeOf(original.snapshot()))];
+  original.onVersion(WITH_LISTED_REVISIONS);
+
+  for (const replica of replicas) ask(replica, compact(4));
+
+  const [one, other] = replicas.map((replica) => wholeOf(replica.snapshot()));
+  expect(one).toEqual(other);
+});
+
 it('a size request after a compaction takes nothing from an open snapshot', () => {
   const before = machineAt(WITH_LISTED_REVISIONS, put('a'), del('a'), put('b'), compact(3));
   const machine = restored(wholeOf(before.snapshot()));

@@ -10,12 +10,6 @@ const [first = 0, last = first] = seeds.split('-').map(Number);
 /** Seeds share their sizes in groups, because newly loaded code is slow. */
 const GROUP_SEEDS = 25;
 
-/**
- * Seeds that fail until their cause is repaired. In 4083, two replicas list the deletions of the compacted
- * revision in different orders, so their snapshots differ. Their keys and values are equal.
- */
-const EXPECTED_FAILURES = [4083];
-
 function trace(step: string, ...details: unknown[]): void {
   if (first === last) console.log(step, ...details.map((detail) => inspect(detail, { depth: null })));
 }
@@ -33,11 +27,6 @@ it('the store behaves like its model, whatever is interleaved, and all its membe
       await run(seed, trace).catch((cause) => failures.set(seed, cause));
   }
 
-  // The replay of one seed shows its failure.
-  for (const seed of EXPECTED_FAILURES.filter((each) => first < last && first <= each && each <= last)) {
-    expect(String(failures.get(seed)), `seed ${seed}`).toContain('The twin has another snapshot.');
-    failures.delete(seed);
-  }
   for (const [seed, cause] of failures) {
     // Vitest hides the stack frames of the bundle.
     trace('fails', cause);

@@ -360,6 +360,8 @@ class LockRequest {
   #turnMs: number | null = null;
   #cancelTurn: () => void = () => {};
   #nextRenewal: RunningTimer | null = null;
+  /** The latest renewal, until it has ended. */
+  #pendingRenewal: Promise<void> | null = null;
   #run: JobRun | null = null;
   /** The result or error of the job. If the request was refused, the error that refused it. */
   #outcome: JobOutcome = { result: undefined };
@@ -542,6 +544,7 @@ class LockRequest {
     );
   }
 
+  /** A renewal does not usually wait for earlier ones, because their responses may be lost. */
   #scheduleRenewal(key: ByteString, delayMs?: number): void {
     const { clock } = this.#dependencies;
     const intervalMs = this.#options.ttlMs / RENEWALS_PER_TTL;
@@ -550,11 +553,14 @@ class LockRequest {
     this.#nextRenewal?.cancel();
     this.#nextRenewal = clock.startTimer(delayMs ?? intervalMs + shiftMs, () => {
       this.#scheduleRenewal(key);
-      void this.#renew(key);
+      if (this.#pendingRenewal !== null && renewalsAreUnconfirmed(this.#request, clock.nowMs())) return;
+      const renewal: Promise<void> = this.#renew(key).finally(() => {
+        if (this.#pendingRenewal === renewal) this.#pendingRenewal = null;
+      });
+      this.#pendingRenewal = renewal;
     });
   }
 
-  /** Renews the request without waiting for earlier renewals, whose responses may be lost. */
   async #renew(key: ByteString): Promise<void> {
     const { clock, store } = this.#dependencies;
     // A lagging server could keep renewing a request without ever learning that it has been granted, and so

@@ -129,9 +129,7 @@ export class LocalReplicas {
     replica.running = { node, advisor };
     void runShard({ name, id, node, advisor, tables }).then(() => this.#writes.delete(id));
     tables.space.track(id, node, () => {
-      // The replica of a dropped table runs until it is removed.
-      const record = tables.record(name);
-      if (record === undefined) return { isMigrating: false, partBytes: Number.POSITIVE_INFINITY };
+      const record = defined(tables.record(name));
       return { isMigrating: isBusy(record, id), partBytes: record.partBytes };
     });
     const client = tables.clientOf(store, replica, name);

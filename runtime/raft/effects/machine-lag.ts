@@ -34,7 +34,9 @@ export class MachineLag {
   /** Call this after each step, once the state machine has had its slice. */
   observe(event: ServerEvent | Timeout): void {
     const { server, recovery, onEvent } = this.#dependencies;
-    if (event.type === 'AppendEntriesRequest') this.#leaderCommit = event.leaderCommit;
+    // On a slow link, entries arrive with an older commit index than the heartbeats that overtook them.
+    if (event.type === 'AppendEntriesRequest' && event.leaderId === server.leaderId)
+      this.#leaderCommit = Math.max(this.#leaderCommit, event.leaderCommit);
     // Without a leader there is nothing to fetch. A candidate that waited for it would give up its election.
     if (server.leaderId === null) this.#leaderCommit = 0;
     // A replay that outlasts a slice counts at once. Otherwise the server would look fit to lead for the

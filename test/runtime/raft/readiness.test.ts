@@ -175,3 +175,28 @@ it('a server that hears the leader, but does not get its entries in time, is not
   await run(2000);
   expect(readyNodes()).toEqual(['n1', 'n2', 'n3']);
 });
+
+it('a server is not ready while heartbeats overtake entries that arrive late', async () => {
+  for (const id of ['n1', 'n2', 'n3']) {
+    await cluster.node(id).stop();
+    const transport = Object.assign(cluster.network.join(id), { hasExpressConnection: true });
+    const send = transport.send.bind(transport);
+    transport.send = (to, message) => {
+      if (to !== 'n3' || ('isExpress' in message && message.isExpress)) return send(to, message);
+      cluster.clock.startTimer(3 * ELECTION_TIMEOUT_MS, () => {
+        send(to, message);
+        transport.flush();
+      });
+    };
+    await cluster.startNode(id, { transport });
+  }
+  await cluster.elect('n1');
+  await run(10_000);
+  expect(readyNodes()).toEqual(['n1', 'n2', 'n3']);
+
+  await run(10_000, () => propose(1));
+  expect(readyNodes()).toEqual(['n1', 'n2']);
+
+  await run(15_000);
+  expect(readyNodes()).toEqual(['n1', 'n2', 'n3']);
+});

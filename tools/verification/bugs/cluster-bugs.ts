@@ -73,7 +73,7 @@ const ofElections: readonly KnownBug[] = [
     id: 'voters-never-stand-again',
     name: 'a server that has voted for another one starts no election',
     why: 'In the end no server starts an election, so there is no leader.',
-    simulation: { mode: 'cluster', firstSeed: 33 },
+    simulation: { mode: 'cluster', firstSeed: 35 },
     path: 'spec/rules/reconfiguration.ts',
     from: 'mayBecomeCandidate({ id, configurations, commitIndex }: ServerState): boolean {\n',
     to: `mayBecomeCandidate({ id, configurations, commitIndex, votedFor }: ServerState): boolean {

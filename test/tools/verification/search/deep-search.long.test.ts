@@ -19,7 +19,7 @@ const plant = (file: string, from: string, to: string) =>
 it.each([
   {
     name: 'a lease returns after a failed transfer',
-    firstSeed: 2,
+    firstSeed: 3,
     edit: [
       'transfer.ts',
       '  if (transfer.token !== null) effects',
@@ -28,7 +28,7 @@ it.each([
   },
   {
     name: 'a snapshot replaces the configurations after it',
-    firstSeed: 3,
+    firstSeed: 2,
     edit: [
       'install-snapshot.ts',
       'forgetConfigurationsBefore(state, index);',

@@ -6,7 +6,6 @@ import { filesOf } from '../../raft/disk-machine.ts';
 import { sealedEntryCodec } from '../../raft/storage/entry-codec.ts';
 import { zlibChecksum } from '../base/zlib-checksum.ts';
 import { clusterIdOf } from '../cluster/cluster-id.ts';
-import { LATEST_CLUSTER_VERSION } from '../cluster/cluster-version.ts';
 import { firstRecord, writeHistoryRecord } from '../cluster/history-file.ts';
 import type { ForcedClusterOptions } from '../data-directory/forced-cluster/confirm-loss.ts';
 import { settleIdentity } from '../data-directory/identity/identity-file.ts';
@@ -35,7 +34,6 @@ export function restoreNode(options: ForcedClusterOptions) {
       const member = { id, peers, nowMs: environment.clock.unixMs(), randomBytes: environment.randomBytes };
       writeHistoryRecord(environment.files, dataDir, firstRecord('restored'));
       settleIdentity(environment.files, dataDir, { id, initialVoters: initialVotersOf(backup, member) });
-      storage.raiseClusterVersion(LATEST_CLUSTER_VERSION);
       if (snapshot === null) await restoreGroup(storage, SHARED_GROUP, backup, member);
     } finally {
       await storage.close();

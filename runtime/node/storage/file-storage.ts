@@ -26,6 +26,7 @@ import {
   isFullDisk,
   StorageFailedError,
 } from '../../raft/storage/storage-errors.ts';
+import { FIRST_CLUSTER_VERSION } from '../cluster/cluster-version.ts';
 import type { Environment } from '../system/environment.ts';
 import type { FileSystem } from '../system/file-system.ts';
 import { VOTE_FILE } from '../system/file-system.ts';
@@ -333,7 +334,7 @@ export class FileStorage implements Storage {
           actual: 'no file',
         });
       }
-      await VoteFile.create(this.#files, directory, this.#options);
+      await VoteFile.create(this.#files, directory, this.#options, FIRST_CLUSTER_VERSION);
     }
     return VoteFile.open(this.#files, directory, (record) => checkOwner(directory, record, this.#options));
   }
@@ -348,9 +349,9 @@ export class FileStorage implements Storage {
     const recovered = recoverLog(location, {
       accept: ({ before }) => {
         // Upgrade the vote file only after all checks have passed. If this release rejects the directory, the
-        // previous one can then still open it.
+        // one that wrote it can then still open it.
         this.#snapshots.assertNoGap(before);
-        votes.upgrade();
+        votes.raiseClusterVersion(FIRST_CLUSTER_VERSION);
       },
       codec,
       currentTerm,

@@ -64,8 +64,13 @@ export class VoteFile {
     this.#version = version;
   }
 
-  /** Atomically creates the file for a new server. */
-  static create(files: FileSystem, directory: string, identity: StorageIdentity): Promise<void> {
+  /** Atomically creates the file for a new server, or for a group, whose host records the cluster version. */
+  static create(
+    files: FileSystem,
+    directory: string,
+    identity: StorageIdentity,
+    clusterVersion = 1,
+  ): Promise<void> {
     const initial: VoteRecord = {
       clusterId: identity.clusterId,
       nodeId: identity.nodeId,
@@ -75,7 +80,7 @@ export class VoteFile {
       firstSegment: 1,
     };
     const slot = Buffer.alloc(SLOT_BYTES);
-    encodeSlot(slot, { version: formatsOf(1).vote, record: initial });
+    encodeSlot(slot, { version: formatsOf(clusterVersion).vote, record: initial });
     return replaceFile(files, join(directory, VOTE_FILE), Buffer.concat([slot, slot]));
   }
 
@@ -120,16 +125,7 @@ export class VoteFile {
     return this.#record;
   }
 
-  /**
-   * Converts a format 3 file to the format of cluster version 1. From then on, binaries that know only log
-   * format 3 refuse the directory. Call this before the first write in log format 4, which those binaries
-   * would misread.
-   */
-  upgrade(): void {
-    this.raiseClusterVersion(1);
-  }
-
-  /** The highest cluster version that was recorded: see ../cluster-version.ts. */
+  /** The highest cluster version that was recorded: see ../cluster/cluster-version.ts. */
   get clusterVersion(): number {
     return clusterVersionOf(this.#version);
   }

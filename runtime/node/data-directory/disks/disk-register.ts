@@ -78,11 +78,6 @@ export class DiskRegister implements PeerScreening {
     this.#memory = new DiskMemory(this.#own?.others ?? {});
   }
 
-  /** How often any build has started in this directory; 0 if that is not known. */
-  get startCount(): number {
-    return this.#own?.startCount ?? 0;
-  }
-
   /** The disk of this server, and those that it has recorded. */
   get knownDisks(): readonly KnownDisk[] {
     return knownDisksIn(this.#options.id, this.#own && { ...this.#own, others: this.#memory.content });

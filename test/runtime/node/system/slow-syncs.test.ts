@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { LATEST_CLUSTER_VERSION } from '../../../../runtime/node/cluster/cluster-version.ts';
 import { GroupStorage } from '../../../../runtime/node/storage/shared-log/group-storage.ts';
 import { SharedLog } from '../../../../runtime/node/storage/shared-log/shared-log.ts';
 import { VoteFile } from '../../../../runtime/node/storage/vote-file.ts';
@@ -17,7 +18,7 @@ import { failure } from '../../../../tools/verification/fuzz/memory-file-system.
 import { entries, entry, mark, saving, starting, takeSnapshot, vote, voting } from '../storage/entries.ts';
 import { MemoryDisk } from '../storage/memory-disk.ts';
 import { plainEntryCodec } from '../storage/plain-entry-codec.ts';
-import { imageIn, recovered, storageIn } from '../storage/storage-directory.ts';
+import { imageIn, storageIn } from '../storage/storage-directory.ts';
 
 const MIB = 1024 * 1024;
 const VOTE_PATH = resolve(`/data/${VOTE_FILE}`);
@@ -101,25 +102,25 @@ describe('the vote file', () => {
     async (count) => {
       const disk = new SlowDisk();
       disk.remembersFlushes = true;
-      const storage = await openedOn(disk);
-      await storage.write(voting(vote(1, 'n1')));
+      const directory = resolve('/data');
+      await VoteFile.create(disk, directory, { clusterId: 'orchard', nodeId: 'n1' });
+      const votes = VoteFile.open(disk, directory, () => undefined);
+      await votes.save(vote(1, 'n1'));
       const crashes: Map<string, Buffer>[] = [];
       disk.beforeCall = () => crashes.push(disk.filesWithoutWrittenBlocks());
       const hung = disk.hang(VOTE_PATH, count);
-      const written = storage.write(voting(vote(2, 'n2')));
+      const saved = votes.save(vote(2, 'n2'));
       const resume = await hung;
 
-      storage.raiseClusterVersion(2);
+      votes.raiseClusterVersion(LATEST_CLUSTER_VERSION);
       resume();
-      await written;
+      await saved;
 
-      for (const files of crashes) expect([1, 2]).toContain((await recovered(files)).image?.currentTerm);
-      const votes = VoteFile.open(
-        new MemoryDisk('/data', disk.flushedFiles()),
-        resolve('/data'),
-        () => undefined,
-      );
-      expect([votes.clusterVersion, votes.record.votedFor]).toEqual([2, 'n2']);
+      const reopened = (files: Map<string, Buffer>) =>
+        VoteFile.open(new MemoryDisk('/data', files), directory, () => undefined);
+      for (const files of crashes) expect([1, 2]).toContain(reopened(files).record.currentTerm);
+      const { clusterVersion, record } = reopened(disk.flushedFiles());
+      expect([clusterVersion, record.votedFor]).toEqual([LATEST_CLUSTER_VERSION, 'n2']);
     },
   );
 
@@ -133,7 +134,7 @@ describe('the vote file', () => {
       throw failure('EIO', VOTE_PATH);
     });
 
-    storage.raiseClusterVersion(2);
+    storage.raiseClusterVersion(LATEST_CLUSTER_VERSION + 1);
     resume();
 
     await expect(written).rejects.toThrow(StorageFailedError);

@@ -3,3 +3,6 @@
  * application's package.json instead.
  */
 export const packageVersion = (): string => '0.5.0';
+
+/** The previous release. This build runs beside it, and refuses the members of any older one. */
+export const OLDEST_PEER_RELEASE = '0.5.0';

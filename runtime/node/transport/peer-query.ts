@@ -153,7 +153,7 @@ type Frame = [bytes: Uint8Array, start: number, end: number];
 
 /**
  * Carries one query at a time, and is dialled for the first. Any failure closes it. So may the server, after
- * any response: earlier releases always do. Hence only a query that is safe to repeat should reuse one.
+ * any response. Hence only a query that is safe to repeat should reuse one.
  */
 export class QueryConnection {
   /** While this is false, the server has certainly received nothing. */

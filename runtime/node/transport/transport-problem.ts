@@ -3,7 +3,7 @@
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { NodeProblem } from '../../raft/node-problem.ts';
 import type { InvalidFrame } from '../../raft/transport/message-frame.ts';
-import type { HandshakeRejection } from './handshake.ts';
+import { type HandshakeRejection, OLD_PEER_STEP } from './handshake.ts';
 
 export interface TransportProblem {
   readonly kind:
@@ -77,7 +77,7 @@ const RECONNECTS = 'This server reconnects. If this persists, check';
 /** Advice that is appended to messages that do not already tell the operator what to do. */
 const nextSteps: Partial<Readonly<Record<TransportProblem['kind'], string>>> = {
   notRaftchart: 'Correct the address of the server, or keep other programs away from this port.',
-  wrongVersion: 'Run the same version of raftchart on all servers.',
+  wrongVersion: `Run the same version of raftchart on all servers. ${OLD_PEER_STEP}`,
   wrongCluster: 'All servers of a cluster have the same token: correct the token, or the address.',
   wrongPeer: 'Correct the address that leads to the wrong server.',
   handshakeTimeout: `${RECONNECTS} the network, and whether the process there hangs.`,

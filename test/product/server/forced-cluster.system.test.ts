@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import { HAS_BEGUN } from '../../../runtime/node/transport/earlier-builds.ts';
+import { HAS_BEGUN } from '../../../runtime/node/transport/greetings.ts';
 import { encodePeerQuery } from '../../../runtime/server/api/peers/peer-queries.ts';
 import { eventually } from './eventually.ts';
 import { OpenedNodes, proposeOnce, readText, reconfigureUntil } from './opened-nodes.ts';

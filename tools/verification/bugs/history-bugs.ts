@@ -15,7 +15,7 @@ export const historyBugs: readonly KnownBug[] = [
         to: 'if (one.history !== null && other.history !== null) return true;',
       },
       {
-        path: 'runtime/node/transport/earlier-builds.ts',
+        path: 'runtime/node/transport/greetings.ts',
         from: 'one.history.id === other.history.id ? null : conflict',
         to: 'null',
       },

@@ -7,7 +7,7 @@ import type { NodeId } from '../../../../generated/vocabulary.ts';
 import { decodeDiskQuery } from '../../data-directory/disks/disk-messages.ts';
 import type { PeerScreening, SendPeerQuery } from '../../transport/tcp-transport-options.ts';
 
-/** The previous release ignores `isRemoved`, and stops because of `loss`. */
+/** Hosts compare these bytes, so they must not change. */
 const REMOVED = Buffer.from(JSON.stringify({ loss: 'everything', isRemoved: true }));
 
 /** `removed` may grow. `onRemoved` is called whenever another host says that this one was removed. */

@@ -11,8 +11,8 @@ import { Admission } from '../../../node/cluster/admission.ts';
 import { clusterIdOf } from '../../../node/cluster/cluster-id.ts';
 import { systemEnvironment } from '../../../node/system/system-environment.ts';
 import type { TlsCredentials } from '../../../node/tls/credentials.ts';
-import { cardIn, standingAt } from '../../../node/transport/earlier-builds.ts';
 import { type Endpoint, urlOf } from '../../../node/transport/endpoint.ts';
+import { cardIn, standingAt } from '../../../node/transport/greetings.ts';
 import { sendPeerQuery } from '../../../node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../../node/transport/peer-query-port.ts';
 import {

@@ -1,7 +1,6 @@
 /**
- * Translates between the admission chart and the builds that send no cards. They judge a peer in the
- * handshake: by its initial voters, and from cluster version 6 on by its standing. A handshake does not tell
- * the build, so every peer must pass that check first.
+ * Judges a peer by its handshake: by its initial voters and its standing. Every peer must pass that check
+ * before it sends its card, and a transport that a program has constructed sends none.
  */
 
 import {
@@ -24,7 +23,7 @@ export interface Greeting {
   readonly from: string;
   /** A reply has none. */
   readonly initialVotersId?: string;
-  /** Undefined below cluster version 6. */
+  /** Undefined if the peer has not responded, or has sent no valid one. */
   readonly standing?: Standing | undefined;
 }
 
@@ -43,11 +42,13 @@ export function standingOf({ state, record, options, founders }: Admission, peer
   };
 }
 
-/** Why the handshake fails, or null. Without a standing, only the founders can tell the two apart. */
-export function conflictWith(admission: Admission, { from, initialVotersId = '', standing }: Greeting) {
-  const own = standingOf(admission, from);
-  return conflictOf(own, standing ?? { ...withoutHistory(initialVotersId), isSuccessor: own.isSuccessor });
+/** Why the handshake fails, or null. */
+export function conflictWith(admission: Admission, greeting: Greeting): Conflict | null {
+  return conflictOf(standingOf(admission, greeting.from), standingIn(greeting));
 }
+
+const standingIn = ({ standing, initialVotersId = '' }: Greeting) =>
+  standing ?? withoutHistory(initialVotersId);
 
 /** Both servers come to the same result. */
 export function conflictOf(one: Standing, other: Standing): Conflict | null {
@@ -76,7 +77,7 @@ export const mayLearnVersionFrom = (admission: Admission, reply: Greeting): bool
 
 /** The card of a peer that has sent only a handshake. It contradicts no disk that this server knows. */
 export function cardIn(admission: Admission, greeting: Greeting): Card {
-  const { from: name, initialVotersId = '', standing = withoutHistory(initialVotersId) } = greeting;
+  const [name, standing] = [greeting.from, standingIn(greeting)];
   return {
     ...admission.factsFor(name),
     name,
@@ -94,7 +95,7 @@ export function cardIn(admission: Admission, greeting: Greeting): Card {
 }
 
 /**
- * The access of a peer that has passed the handshake, and sends no card. One that says that it has no id may
+ * The access of a peer that has passed the handshake, and has sent no card. One that says that it has no id may
  * be a founder with an empty disk, so it must not lead a member, unless that member's cluster is older than
  * ids.
  */
@@ -104,11 +105,10 @@ export function accessOf({ history }: Admission, { standing }: Greeting): Access
 }
 
 /**
- * The card by which the chart decides whether to believe such a peer. One that cannot tell its id counts as
- * one of this cluster, and so does one without an id if this cluster has none either.
+ * The card by which the chart decides whether to believe such a peer. One without an id counts as one of this
+ * cluster if that has none either.
  */
 export function witnessIn(admission: Admission, greeting: Greeting): Card {
-  if (greeting.standing === undefined) return { ...admission.cardFor(greeting.from), name: greeting.from };
   const card = cardIn(admission, greeting);
   return { ...card, isUnnamed: admission.state.isUnnamed && card.history === null };
 }
@@ -117,8 +117,8 @@ export function witnessIn(admission: Admission, greeting: Greeting): Card {
 export const HAS_BEGUN = '{"ask":"hasBegun"}';
 
 /**
- * Whether an earlier build at the address could help a server of this history to elect a leader. A `raftchart
- * serve` that has not begun cannot. The library rejects the query, so any of its servers counts.
+ * Whether a server that sends no card could help one of this history to elect a leader. A `raftchart serve`
+ * that has not begun cannot. One that rejects the query counts, because it may only distrust this server.
  */
 export async function isAlive(to: PeerQueryOptions, history: History | null): Promise<boolean> {
   try {
@@ -130,7 +130,7 @@ export async function isAlive(to: PeerQueryOptions, history: History | null): Pr
   }
 }
 
-/** With this query, earlier builds find out how a server that refuses them has begun. */
+/** Asks a server for its standing, and how its cluster has begun. */
 export const INITIAL_VOTERS = Buffer.from(JSON.stringify({ ask: 'initialVoters' }));
 
 export function describeBootstrap(admission: Admission, isForced: boolean): Uint8Array {
@@ -138,11 +138,9 @@ export function describeBootstrap(admission: Admission, isForced: boolean): Uint
   return toJson({ ...standing, initialVoters: admission.options.log().initialVoters, isForced });
 }
 
-/**
- * For a server that has no disk to put on a card yet. Earlier builds tell only whether they are successors.
- */
+/** For a server that has no disk to put on a card yet. Undefined if the other one does not respond. */
 export async function standingAt(to: Omit<PeerQueryOptions, 'kind'>): Promise<Standing | undefined> {
   // The query fails if the server is unreachable or rejects it.
   const response = await sendPeerQuery(INITIAL_VOTERS, { ...to, kind: 'transport' }).catch(() => '');
-  return asStanding({ founders: '', ...Object(fromJson(response)) });
+  return asStanding(fromJson(response));
 }

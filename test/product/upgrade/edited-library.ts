@@ -1,0 +1,76 @@
+/** Builds of `raftchart/node` that stand for other releases, and clusters that mix them. */
+
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import type * as present from '../../../runtime/entry-points/node.ts';
+import { clusterVersionOf } from '../../../runtime/node/storage/format-version.ts';
+import { repository } from '../../../tools/build/repository.ts';
+import { bundleProgram, NODE_ENTRY_POINT } from '../../../tools/verification/torture/released-program.ts';
+import { SpecFixture } from '../../tools/generate/spec-fixture.ts';
+import { OpenedNodes } from '../server/opened-nodes.ts';
+
+export type Library = typeof present;
+export type MemberKind = 'openNode' | 'openHost';
+export type MemberOptions = Partial<present.OpenNodeOptions & present.OpenHostOptions>;
+type Member = present.RaftNode | present.RaftHost;
+
+/** Bundles this checkout with one edit. Call `remove` when the last test has used it. */
+export async function editedLibrary(path: string, text: string, replacement: string) {
+  const edited = new SpecFixture();
+  for (const folder of ['spec', 'runtime', 'generated'])
+    cpSync(join(repository, folder), join(edited.root, folder), {
+      recursive: true,
+      filter: (file) => !file.endsWith('tsconfig.json'),
+    });
+  edited.plant(path, text, replacement);
+  const library: Library = await import(await bundleProgram(edited.root, NODE_ENTRY_POINT));
+  return { library, remove: () => edited.remove() };
+}
+
+export const NAMES = ['n1', 'n2', 'n3'];
+
+/** Three nodes or hosts, each of which can be started with any build. */
+export class MixedMembers {
+  readonly #kind: MemberKind;
+  readonly #prepared: OpenedNodes;
+  readonly #running = new Map<string, { readonly library: Library; readonly member: Member }>();
+
+  private constructor(kind: MemberKind, prepared: OpenedNodes) {
+    this.#kind = kind;
+    this.#prepared = prepared;
+    onTestFinished(async () => void (await Promise.all(NAMES.map((id) => this.stop(id)))));
+  }
+
+  static async prepare(kind: MemberKind): Promise<MixedMembers> {
+    return new MixedMembers(kind, await OpenedNodes.prepare(NAMES));
+  }
+
+  /** Starts the member, or restarts it. */
+  async start(id: string, library: Library, options: MemberOptions = {}): Promise<Member> {
+    await this.stop(id);
+    const where = { id, dataDir: this.directoryOf(id), clusterToken: 'shop', peers: this.#prepared.peers };
+    const member = await library[this.#kind]({ ...where, ...options });
+    this.#running.set(id, { library, member });
+    return member;
+  }
+
+  async stop(id: string): Promise<void> {
+    await this.#running.get(id)?.member.close({ handOver: true });
+  }
+
+  /** The map that all members share. */
+  mapOn(id: string): present.SharedMap<number> {
+    const { library, member } = this.#running.get(id) as { library: Library; member: Member };
+    return library.openMap<number>(member, 'stock');
+  }
+
+  directoryOf(id: string): string {
+    return this.#prepared.directoryOf(id);
+  }
+
+  /** The cluster version on the member's disk: the fourth byte of its vote file is the format. */
+  versionOf(id: string): number {
+    return clusterVersionOf(readFileSync(join(this.directoryOf(id), 'term-and-vote'))[3] as number);
+  }
+}

@@ -250,7 +250,7 @@ export class ApiServer {
    */
   #ruleOfPage(path: string, { method }: CallRequest): Rule | undefined {
     if (path === '/upgrade') return method === 'POST' ? ADMINISTRATION : undefined;
-    const hasRecovered = this.#node.status().hasRecovered !== false;
+    const { hasRecovered } = this.#node.status();
     if (path === '/trace') return this.#trace === null ? undefined : ruleOfTrace(this.#trace, hasRecovered);
     if (this.#faults === null) return undefined;
     // A partitioned server has no quorum, but must accept the request that heals the partition.

@@ -28,7 +28,5 @@ EXPOSE 2379 2380
 ENV RAFTCHART_DEFAULT_DATA_DIR=/data/raftchart \
   RAFTCHART_DEFAULT_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \
   RAFTCHART_DEFAULT_LISTEN_PEER_URLS=http://0.0.0.0:2380
-# Only for scripts that look for the data. The server ignores the variable while it has this value.
-ENV RAFTCHART_DATA_DIR=/data/raftchart/.
 ENTRYPOINT ["raftchart"]
 CMD ["serve"]

@@ -31,7 +31,7 @@ data:
   start.sh: |
     set -eu
     flags=" $*"
-    # The image sets this value, and the server ignores it.
+    # The image of the previous release sets this value, and its server ignores it.
     case "${RAFTCHART_DATA_DIR:-}" in */data/raftchart/.) unset RAFTCHART_DATA_DIR ;; esac
     variable() { echo "$1" | tr a-z- A-Z_; }
     # Prints a setting from the first source that has it, in the server's order of precedence.
@@ -44,7 +44,7 @@ data:
       } | grep -m 1 . || echo "${2:-}"
     }
     config=$(setting config-file)
-    # ETCD_… ranks below the operator's other sources, in the image of every release.
+    # ETCD_… ranks below the operator's other sources.
     default() { [ -n "$(setting "$1")" ] || export "ETCD_$(variable "$1")=$2"; }
     scheme() { setting "$1" | grep -q "https://[^,]*:$2" && echo https || echo http; }
     url() { echo "$(scheme listen-peer-urls 2380)://$1.raftchart-peers:2380"; }

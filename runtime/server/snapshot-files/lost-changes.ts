@@ -10,6 +10,6 @@ export function lostChangesWarnings({
   return [
     `The snapshot lacks events of the compacted revision ${incompleteRevision}, because of a bug in raftchart ` +
       '0.4.0 and earlier. All keys and values are intact. Until a later revision is compacted, this ' +
-      'release cancels a watch from that one as compacted; etcd and earlier releases would miss those events.',
+      'release cancels a watch from that one as compacted; etcd would miss those events.',
   ];
 }

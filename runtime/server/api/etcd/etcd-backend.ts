@@ -29,8 +29,8 @@ export interface EtcdBackend {
   snapshot(): SnapshotSource;
   /** Optional: converts the file of `etcdctl snapshot save` to etcd's format. */
   readonly convertSnapshot?: ConvertSnapshot | undefined;
-  /** Optional: see `KeyValueMachine.awaitedTxns`. */
-  readonly awaitedTxns?: Map<number, (result: TxnResult) => void>;
+  /** See `KeyValueMachine.awaitedTxns`. */
+  readonly awaitedTxns: Map<number, (result: TxnResult) => void>;
   /**
    * Changes the members; this server must be the leader. Resolves when the change is committed. Rejects with
    * NotLeaderError, ReconfigurationRefusedError or an error whose outcome is 'unknown'.
@@ -48,42 +48,40 @@ export interface EtcdBackend {
    */
   askLeader(query: Uint8Array): Promise<Uint8Array | undefined>;
   /**
-   * Optional: sends a query to a member's peer port. Returns undefined if its address is unknown, and rejects
+   * Sends a query to a member's peer port. Returns undefined if its address is unknown, and rejects
    * if it does not respond.
    */
-  askMember?(memberId: bigint, query: Uint8Array): Promise<Uint8Array | undefined>;
+  askMember(memberId: bigint, query: Uint8Array): Promise<Uint8Array | undefined>;
   /**
-   * Optional: raises the store version, which locks out older binaries, and waits until the change is applied
+   * Raises the store version, which locks out older binaries, and waits until the change is applied
    * locally. Rejects with a FailedPrecondition ConnectError that names the servers to upgrade or start first,
    * or with a RaftError if there is no leader.
    */
-  requireVersion?(version: number): Promise<void>;
-  /** Optional: the current store version and the versions that the members support. */
+  requireVersion(version: number): Promise<void>;
+  /** The versions in use, and those that the members support. Absent unless `openNode` has opened the node. */
   readonly versions?: ServedVersions | undefined;
-  /** Optional: the traffic with a member since the start. */
-  trafficWith?(memberId: bigint): ServedTraffic | undefined;
+  /** The traffic with a member since the start. */
+  trafficWith(memberId: bigint): ServedTraffic | undefined;
   status(): ServedNodeStatus;
-  /** Optional: see `RaftNode.isReady`. Without it, a linearizable read alone decides. */
-  isReady?(): boolean;
-  /** Optional: yields whenever the leader changes, until the node stops. Without it, `status` is polled. */
-  leaders?(): AsyncIterable<unknown>;
-  /** Optional: the status fields for a response header. Cheaper than `status`. */
-  identity?(): MemberIdentity;
-  /** Optional: the applied state, for fast single-key reads. Undefined while a command is partly applied. */
-  store?(): ReadableStore | undefined;
-  /** Optional: the users and roles that this server has applied. Default: clients need no user. */
-  auth?(): ReadableAuth;
+  /** See `RaftNode.isReady`. */
+  isReady(): boolean;
+  /** Yields whenever the leader changes, until the node stops. */
+  leaders(): AsyncIterable<unknown>;
+  /** The status fields for a response header. Cheaper than `status`. */
+  identity(): MemberIdentity;
+  /** The applied state, for fast single-key reads. Undefined while a command is partly applied. */
+  store(): ReadableStore | undefined;
+  /** The users and roles that this server has applied. */
+  auth(): ReadableAuth;
   /**
-   * Optional: false until the first linearizable read succeeds. `hasRecovered` is not enough to detect stale
+   * False until the first linearizable read succeeds. `hasRecovered` is not enough to detect stale
    * state: a server with an empty disk counts as recovered at once, although it has no data yet.
    */
-  hasCaughtUp?(): boolean;
-  /**
-   * Optional: whether this server has a CORRUPT alarm in its applied state. Default: `comparison.isCorrupt`.
-   */
-  isCorrupt?(): boolean;
-  /** Optional: checks the caller's access to a lease against the applied state, and returns any rejection. */
-  refusalOfLease?(caller: Caller, access: Access, lease: bigint): Rejection | undefined;
+  hasCaughtUp(): boolean;
+  /** Whether this server has a CORRUPT alarm in its applied state. */
+  isCorrupt(): boolean;
+  /** Checks the caller's access to a lease against the applied state, and returns any rejection. */
+  refusalOfLease(caller: Caller, access: Access, lease: bigint): Rejection | undefined;
   /** Optional: further metrics for `/metrics`. */
   metrics?(): Promise<readonly Metric[]>;
   /** Optional: the data directory. */
@@ -96,8 +94,8 @@ export interface EtcdBackend {
   readonly space?: ServedSpace;
   /** The periodic corruption check; absent if it is disabled. */
   readonly comparison?: ServedComparison;
-  /** Lease expiry. Without it, calls to the Lease service are rejected. */
-  readonly leases?: ServedLeases;
+  /** Lease expiry. */
+  readonly leases: ServedLeases;
 }
 
 /** `blobs` takes a snapshot and yields its file. The result throws a ConnectError. */
@@ -124,12 +122,9 @@ export interface ServedLeases {
 
 export interface ServedVersions {
   report(): Promise<VersionReport>;
-  /** Optional: raises the cluster version at once, to the latest one that all members support. */
-  raiseClusterVersion?(): Promise<void>;
-  /**
-   * Disables automatic upgrades: the version then rises only on an operator's request or when the first user
-   * is added. Throws a RaftError.
-   */
+  /** Raises the cluster version at once, to the latest one that all members support. */
+  raiseClusterVersion(): Promise<void>;
+  /** Disables automatic upgrades: the versions then rise only on request. Throws a RaftError. */
   hold(): void;
 }
 
@@ -177,10 +172,10 @@ export interface ServedNodeStatus extends MemberIdentity {
   readonly commitIndex: number;
   readonly lastApplied: number;
   /**
-   * Optional: false after a restart until the applied state is at least as recent as it was before the
+   * False after a restart until the applied state is at least as recent as it was before the
    * restart. Until then, `readLocal` waits for a leader and `snapshot` would be incomplete.
    */
-  readonly hasRecovered?: boolean;
+  readonly hasRecovered: boolean;
   /** The index of the first entry in the log; lastLogIndex + 1 if the log is empty. */
   readonly firstLogIndex: number;
   readonly lastLogIndex: number;
@@ -188,14 +183,14 @@ export interface ServedNodeStatus extends MemberIdentity {
   readonly durableIndex: number;
   /** The last index that the newest snapshot includes; 0 without a snapshot. */
   readonly snapshotIndex: number;
-  /** True if the disk is full, so this server accepts no commands and falls behind. Default: false. */
-  readonly diskIsFull?: boolean;
+  /** True if the disk is full, so this server accepts no commands and falls behind. */
+  readonly diskIsFull: boolean;
   /** Progress of each follower, on a leader. Empty on other servers. */
   readonly followers: readonly ServedFollower[];
   /** Bytes of commands that a leader has accepted and not yet committed. 0 on other servers. */
   readonly uncommittedBytes: number;
-  /** Optional: the store version in effect. */
-  readonly machineVersion?: number;
+  /** The store version in effect. */
+  readonly machineVersion: number;
   /** The number of pending client requests. */
   readonly openRequests: number;
   /** The members of the committed configuration. */

@@ -106,10 +106,6 @@ const ETCD_ERRORS = {
     'raftchart: the data of this server differs from that of the others (alarm CORRUPT); use another one, ' +
       'and replace this member',
   ],
-  /** raftchart only: for a custom backend without leases. */
-  noLeases: [Code.Unimplemented, 'raftchart: this server does not support leases'],
-  /** raftchart only: for a custom backend without users. */
-  noUsers: [Code.Unimplemented, 'raftchart: this server does not manage users'],
   /** raftchart only: indicates a bug, or servers of different versions. */
   malformed: [
     Code.Internal,

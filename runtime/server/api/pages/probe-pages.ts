@@ -26,7 +26,7 @@ const serializableRead: Check = async (node) => void node.status();
  */
 const linearizableRead: Check = async (node) => {
   await healthRead(node);
-  if (node.isReady?.() === false && node.status().diskIsFull !== true)
+  if (!node.isReady() && !node.status().diskIsFull)
     throw new Error('this server is still applying its log, or has lost its leader');
 };
 

@@ -30,8 +30,8 @@ export async function serveUpgrade(
     if (request.method !== 'POST') request.resume();
     else if ((await readUpgradeRequest(request)) === 'hold') versions.hold();
     else {
-      await node.requireVersion?.((await versions.report()).supported);
-      await versions.raiseClusterVersion?.();
+      await node.requireVersion((await versions.report()).supported);
+      await versions.raiseClusterVersion();
     }
     sendJson(response, 200, await versions.report());
   } catch (thrown) {

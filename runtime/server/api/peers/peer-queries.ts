@@ -67,8 +67,8 @@ const querySchema = z.discriminatedUnion('ask', [
   z.object({ ask: z.literal('changeMembers'), request: requestSchema }),
   /** Asks the leader to renew leases. */
   z.object({ ask: z.literal('renewLeases'), ids: z.array(leaseId) }),
-  /** Asks the leader for the remaining time of leases. Earlier releases ignore `moreIds`. */
-  z.object({ ask: z.literal('remainingTime'), id: leaseId, moreIds: z.array(leaseId).optional() }),
+  /** Asks the leader for the remaining time of leases. */
+  z.object({ ask: z.literal('remainingTime'), id: leaseId, moreIds: z.array(leaseId) }),
   /** Asks for the hash of the store at a revision. */
   z.object({ ask: z.literal('hash'), revision: z.number() }),
 ]);
@@ -92,7 +92,6 @@ export function decodeMembers(bytes: Uint8Array): PeerMembers | undefined {
   return membersSchema.safeParse(fromJson(bytes)).data;
 }
 
-/** Earlier releases ignore `asWitness`, and send only the members. */
 export function decodeWitness(bytes: Uint8Array): Witness | undefined {
   return witnessSchema.safeParse(fromJson(bytes)).data;
 }

@@ -8,7 +8,7 @@ import type { SettingNote, SettingValue } from './setting-value.ts';
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface EnvironmentSettings {
-  readonly settings: Map<string, SettingValue>;
+  readonly settings: ReadonlyMap<string, SettingValue>;
   /** Warnings about environment variables with the prefix that match no setting. */
   readonly notes: readonly SettingNote[];
 }

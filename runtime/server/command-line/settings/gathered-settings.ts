@@ -28,9 +28,6 @@ export function gatherSettings(flags: Flags, environment: Environment): Gathered
   const own = settingsInEnvironment(environment, ENVIRONMENT_PREFIX);
   const etcd = settingsInEnvironment(environment, 'ETCD_');
   const defaults = settingsInEnvironment(environment, DEFAULTS_PREFIX);
-  // The image sets this for the start script of released manifests. No operator would spell it so.
-  if (defaults.settings.has('data-dir') && environment.RAFTCHART_DATA_DIR?.endsWith('/data/raftchart/.'))
-    own.settings.delete('data-dir');
   const belowFile = [...defaults.settings, ...etcd.settings];
   const aboveFile = [...own.settings, ...settingsInFlags(flags)];
   const path = new Map([...belowFile, ...aboveFile]).get('config-file')?.text;

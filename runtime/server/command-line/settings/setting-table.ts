@@ -4,7 +4,6 @@
 
 import {
   allowedNames,
-  anySwitch,
   authToken,
   cipherSuites,
   clusterList,
@@ -101,7 +100,7 @@ export const settingTable = {
     text: 'new: bootstrap a cluster; existing: join one after member add. Used only at the first start',
   },
   'force-new-cluster': {
-    type: anySwitch,
+    type: yesOrNo,
     initial: 'no',
     text: 'after a permanent loss of quorum: keep the data and become the only member; use it once',
   },

@@ -102,22 +102,16 @@ export const oneOf = (
   },
 });
 
-const switchOf = (bare: string, yes: RegExp, no: RegExp): SettingType<boolean> => ({
+/** Accepts yes and no, and Go's spellings of true and false. */
+export const yesOrNo: SettingType<boolean> = {
   placeholder: 'yes|no',
-  bare,
+  bare: 'yes',
   read(given) {
-    if (yes.test(given) || no.test(given)) return yes.test(given);
+    if (/^(yes|true|t|1)$/i.test(given)) return true;
+    if (/^(no|false|f|0)$/i.test(given)) return false;
     throw new InvalidValueError(`"${given}" is not one of yes, no`);
   },
-});
-
-/** Accepts yes and no, and Go's spellings of true and false. */
-export const yesOrNo = switchOf('yes', /^(yes|true|t|1)$/i, /^(no|false|f|0)$/i);
-/**
- * Like {@link yesOrNo}, but also accepts on, off and the empty string. Released versions accept these
- * for --force-new-cluster.
- */
-export const anySwitch = switchOf('true', /^(yes|true|on|t|1)$/i, /^(no|false|off|f|0|)$/i);
+};
 
 /** The longest delay of a Node timer. */
 const MAX_TIMER_MS = 2 ** 31 - 1;

@@ -49,6 +49,11 @@ export class FakeNode implements EtcdBackend {
   diskIsFull = false;
   isBehind = false;
   readonly isReady = () => !this.isBehind && !this.diskIsFull;
+  readonly identity = () => this.status();
+  readonly hasCaughtUp = () => true;
+  readonly isCorrupt = () => false;
+  readonly askMember = async () => undefined;
+  readonly trafficWith = () => undefined;
   announcesItself = false;
   members: ServedMember[] = [memberOf(n1, 'n1', { peerUrls: ['http://127.0.0.1:2380'] }), memberOf(2n, 'n2')];
   followers: ServedFollower[] = [];
@@ -160,6 +165,8 @@ export class FakeNode implements EtcdBackend {
     return outcome;
   }
 
+  async *leaders() {}
+
   status() {
     return {
       clusterId: 14841639068965178418n,
@@ -175,6 +182,7 @@ export class FakeNode implements EtcdBackend {
       durableIndex: 8,
       snapshotIndex: 2,
       diskIsFull: this.diskIsFull,
+      machineVersion: 1,
       followers: this.followers,
       uncommittedBytes: 120,
       openRequests: 4,

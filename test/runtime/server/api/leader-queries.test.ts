@@ -19,7 +19,7 @@ import { customServer, nowhere, serve } from '../../node/transport/tcp-cluster.t
 
 const REUSE_TIMEOUT_MS = 400;
 const renewal = encodePeerQuery({ ask: 'renewLeases', ids: [7n] });
-const timeToLive = encodePeerQuery({ ask: 'remainingTime', id: 7n });
+const timeToLive = encodePeerQuery({ ask: 'remainingTime', id: 7n, moreIds: [] });
 const change = encodePeerQuery({ ask: 'changeMembers', request: { kind: 'remove', id: 2n } });
 const response = Uint8Array.of(1);
 
@@ -144,7 +144,7 @@ describe('a lease query', () => {
     expect(successor.queryCount).toBe(1);
   });
 
-  it('is served by an earlier release, which ends the connection after each response', async () => {
+  it('is served by a peer that ends the connection after each response', async () => {
     const handlers = { program: async () => response, transport: null };
     const address = await customServer((socket) =>
       socket.once('data', async (chunk: Buffer) =>

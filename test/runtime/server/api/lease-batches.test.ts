@@ -48,21 +48,6 @@ it('concurrent time-to-live calls form one query', async () => {
   expect(answer).toHaveBeenCalledTimes(1);
 });
 
-it('a leader of an earlier release is asked for one remaining time per query, eight at a time', async () => {
-  const inFlight = { now: 0, most: 0 };
-  const follower = followerOf(async (query) => {
-    inFlight.most = Math.max(inFlight.most, ++inFlight.now);
-    await new Promise(setImmediate);
-    inFlight.now -= 1;
-    return query.ask === 'remainingTime' ? [Number(query.id)] : undefined;
-  });
-
-  const times = await Promise.all(ids.map(follower.remainingMs));
-
-  expect(times).toEqual(ids.map(Number));
-  expect(inFlight.most).toBe(8);
-});
-
 it('a renewal does not wait for a time-to-live query', async () => {
   const follower = followerOf((query) =>
     query.ask === 'remainingTime' ? new Promise(() => undefined) : leaseTimes(leases, query),

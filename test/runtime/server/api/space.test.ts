@@ -1,4 +1,5 @@
 /** The storage quota, as etcd clients see it. */
+
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -20,6 +21,7 @@ import {
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../../../runtime/store/requests.ts';
+import { localBackend } from '../../../../tools/verification/fuzz/targets/local-backend.ts';
 import { put } from '../../store/kv-driver.ts';
 import { FakeNode, n1 } from './fake-node.ts';
 import { post } from './served.ts';
@@ -34,18 +36,13 @@ function nodeOn(machine: KeyValueMachine): EtcdBackend & { readonly proposed: Ui
   const other = new FakeNode();
   const proposed: Uint8Array[] = [];
   return {
+    ...localBackend(machine),
     proposed,
     propose: async (command) => {
       proposed.push(command);
       return machine.apply(command);
     },
-    read: async (query) => machine.query(query),
-    readLocal: (query) => machine.query(query),
-    snapshot: () => machine.snapshot(),
-    watchers: machine.watchers,
-    changeMembers: (change) => other.changeMembers(change),
-    transferLeadership: (memberId) => other.transferLeadership(memberId),
-    askLeader: (question) => other.askLeader(question),
+    identity: () => other.status(),
     status: () => other.status(),
   };
 }

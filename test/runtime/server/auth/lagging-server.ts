@@ -1,4 +1,5 @@
 /** An API server on a follower that applies the log only when a request makes it catch up. */
+
 import { randomBytes } from 'node:crypto';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { onTestFinished } from 'vitest';
@@ -12,6 +13,7 @@ import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { AuthChange, KvCommand } from '../../../../runtime/store/requests.ts';
+import { localBackend } from '../../../../tools/verification/fuzz/targets/local-backend.ts';
 import { key } from '../../store/kv-driver.ts';
 import { FakeNode, n1 } from '../api/fake-node.ts';
 
@@ -93,6 +95,7 @@ export class LaggingFollower {
   #backend(): EtcdBackend {
     const { follower, fake } = this;
     return {
+      ...localBackend(follower),
       propose: async (command) => {
         this.#reachLeader();
         const answer = this.#append(command);
@@ -104,7 +107,6 @@ export class LaggingFollower {
         this.hasCaughtUp = true;
         return follower.query(query);
       },
-      readLocal: (query) => follower.query(query),
       hasCaughtUp: () => this.hasCaughtUp,
       isCorrupt: corruptionCheck(follower, n1),
       snapshot: () => {
@@ -117,10 +119,7 @@ export class LaggingFollower {
       requireVersion: async () => undefined,
       status: () => fake.status(),
       store: () => follower.readable,
-      auth: () => follower.auth,
-      refusalOfLease: (...call) => follower.refusalOfLease(...call),
-      watchers: follower.watchers,
-      leases: { minTtl: 1, renew: async (ids) => ids.map(() => 10), remainingMs: async () => 1000 },
+      identity: () => fake.status(),
     };
   }
 }

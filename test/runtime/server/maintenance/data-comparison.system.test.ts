@@ -14,9 +14,11 @@ import {
   KV,
   Maintenance,
 } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
+import { corruptionCheck } from '../../../../runtime/server/backend/corrupt-members.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../../../runtime/store/requests.ts';
+import { localBackend } from '../../../../tools/verification/fuzz/targets/local-backend.ts';
 import { put } from '../../store/kv-driver.ts';
 import { FakeNode, memberOf } from '../api/fake-node.ts';
 
@@ -76,19 +78,16 @@ class Replicas {
     const other = new FakeNode();
     const queries = new PeerQueryHandler();
     const node: EtcdBackend = {
+      ...localBackend(machine),
+      identity: () => node.status(),
+      isCorrupt: corruptionCheck(machine, id),
       propose: async (command) => {
         this.#log.push(command);
         return this.apply();
       },
-      read: async (query) => machine.query(query),
-      readLocal: (query) => machine.query(query),
-      snapshot: () => machine.snapshot(),
-      watchers: machine.watchers,
-      changeMembers: (change) => other.changeMembers(change),
       transferLeadership: async (member) => {
         this.leaderId = member;
       },
-      askLeader: (question) => other.askLeader(question),
       askMember: async (member, question) => this.#queries[ids.indexOf(member)]?.answer(question),
       status: () => ({
         ...other.status(),

@@ -3,7 +3,6 @@
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import type { EtcdBackend } from '../../../../runtime/server/api/etcd/etcd-backend.ts';
 import { type Services, servicesOn } from '../../../../runtime/server/api/etcd/services/services.ts';
 import type { CallRequest, CallResponse } from '../../../../runtime/server/api/http/call.ts';
 import { JsonGateway } from '../../../../runtime/server/api/http/gateway/json-gateway.ts';
@@ -17,6 +16,7 @@ import {
 } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import { machineAt } from '../key-value-requests.ts';
 import { type FuzzTarget, mustHold, type Verdict } from '../target.ts';
+import { localBackend } from './local-backend.ts';
 
 const MAX_REQUEST_BYTES = 64 * 1024;
 
@@ -48,48 +48,6 @@ class Response extends EventEmitter {
   }
 }
 
-/** A backend without Raft, which applies commands at once to an initially empty store. */
-function servedNode(): EtcdBackend {
-  const machine = machineAt();
-  return {
-    propose: (command) => Promise.resolve(machine.apply(command)),
-    read: (query) => Promise.resolve(machine.query(query)),
-    readLocal: (query) => machine.query(query),
-    snapshot: () => machine.snapshot(),
-    watchers: machine.watchers,
-    changeMembers: () => Promise.resolve(),
-    transferLeadership: () => Promise.resolve(),
-    askLeader: () => Promise.resolve(undefined),
-    status: () => ({
-      clusterId: 2n ** 64n - 1n,
-      memberId: 7n,
-      term: 3,
-      leaderId: 7n,
-      commitIndex: 9,
-      lastApplied: 8,
-      role: 'leader.supported.heartbeat',
-      firstLogIndex: 1,
-      lastLogIndex: 9,
-      durableIndex: 9,
-      snapshotIndex: 0,
-      followers: [],
-      uncommittedBytes: 0,
-      openRequests: 0,
-      members: [
-        {
-          id: 7n,
-          nodeId: 'n1',
-          name: 'n1',
-          peerUrls: [],
-          isLearner: false,
-          isFutureVoter: false,
-          isReachable: true,
-        },
-      ],
-    }),
-  };
-}
-
 /** Sends one body through `handle`, and returns the response. No unexpected error may occur. */
 async function call(
   input: Uint8Array,
@@ -99,7 +57,7 @@ async function call(
   const failures: unknown[] = [];
   const onFailure = (cause: unknown) => failures.push(cause);
   const limits = { maxRequestBytes: MAX_REQUEST_BYTES, maxLearners: 1 };
-  const services = servicesOn({ node: servedNode(), ...limits, onFailure });
+  const services = servicesOn({ node: localBackend(machineAt()), ...limits, onFailure });
   const body = Readable.from([Buffer.from(input)], { objectMode: false });
   const request = Object.assign(body, { headers, method: 'POST', httpVersion: '1.1', url: PUT_PATH });
   const response = new Response();

@@ -3,7 +3,7 @@
  * that its data is not marked corrupt. All services, streams, endpoints and the fast path go through it.
  */
 import { Code, type ConnectError } from '@connectrpc/connect';
-import { AuthState, type ReadableAuth } from '../../../../store/auth/auth-state.ts';
+import type { ReadableAuth } from '../../../../store/auth/auth-state.ts';
 import type { Caller } from '../../../../store/auth/caller.ts';
 import type { Rejection } from '../../../../store/results.ts';
 import type { EtcdBackend } from '../etcd-backend.ts';
@@ -46,8 +46,6 @@ const ATTEMPT_MS = 1000;
  * `no leader`, so that the client does not drop a valid token or give up.
  */
 const MAY_BE_OUTDATED: ReadonlySet<Code> = new Set([Code.Unauthenticated, Code.PermissionDenied]);
-/** For a backend without users. */
-const NO_USERS: ReadableAuth = new AuthState();
 
 export interface GateDependencies {
   readonly node: EtcdBackend;
@@ -71,7 +69,7 @@ export class Gate {
 
   /** The users and roles that this server has applied. */
   get auth(): ReadableAuth {
-    return this.#node.auth?.() ?? NO_USERS;
+    return this.#node.auth();
   }
 
   /**
@@ -80,7 +78,7 @@ export class Gate {
    */
   get basis(): object {
     const { auth } = this;
-    const basis = [auth, auth.revision, auth.isEnabled, this.#isCorrupt()];
+    const basis = [auth, auth.revision, auth.isEnabled, this.#node.isCorrupt()];
     if (basis.some((part, at) => part !== this.#basis[at])) this.#basis = basis;
     return this.#basis;
   }
@@ -116,7 +114,7 @@ export class Gate {
       const { caller } = client;
       const rejection = caller && rule.needs(this.auth, caller, subject);
       if (rejection !== undefined) return etcdError(rejection);
-      return rule.data !== undefined && this.#isCorrupt() ? this.#corruptError(rule.data) : undefined;
+      return rule.data !== undefined && this.#node.isCorrupt() ? this.#corruptError(rule.data) : undefined;
     } catch (thrown) {
       return connectErrorOf(thrown);
     }
@@ -129,8 +127,8 @@ export class Gate {
   get isStarting(): boolean {
     if (this.#hasStarted) return false;
     const { hasRecovered, leaderId } = this.#node.status();
-    this.#hasStarted = hasRecovered !== false && this.#node.hasCaughtUp?.() !== false;
-    return !this.#hasStarted && (hasRecovered === false || leaderId !== null);
+    this.#hasStarted = hasRecovered && this.#node.hasCaughtUp();
+    return !this.#hasStarted && (!hasRecovered || leaderId !== null);
   }
 
   #mustConfirm({ freshness, data }: Pick<Rule, 'freshness' | 'data'>): boolean {
@@ -169,10 +167,6 @@ export class Gate {
       const isTimeout = connectErrorOf(thrown).rawMessage === etcdError('timeout').rawMessage;
       throw isTimeout ? etcdError('noLeader', thrown) : thrown;
     }
-  }
-
-  #isCorrupt(): boolean {
-    return this.#node.isCorrupt?.() ?? this.#node.comparison?.isCorrupt === true;
   }
 
   /**

@@ -15,8 +15,6 @@ export interface LogCompactorOptions {
   readonly clock: Clock;
   /** The limits at which the node takes a snapshot in any case. */
   readonly limits: { readonly maxEntries: number; readonly maxBytes: number };
-  /** Whether to take a snapshot however short the log is, and even during a transfer. Default: never. */
-  readonly isUrgent?: () => boolean;
 }
 
 const CHECK_MS = 250;
@@ -53,12 +51,12 @@ export class LogCompactor {
   }
 
   #compactIfDue(): void {
-    const { node, isUrgent } = this.#options;
+    const { node } = this.#options;
     const status = statusOf(node);
     if (status === undefined) return this.stop();
     // The node took or received a snapshot that this compactor did not request.
     if (status.snapshotIndex > this.#snapshotIndex) this.#noteSnapshot(status.snapshotIndex);
-    if (isUrgent?.() !== true && (!this.#isDue(status) || sendsSnapshot(status))) return;
+    if (!this.#isDue(status) || sendsSnapshot(status)) return;
     this.#noteSnapshot(status.lastApplied);
     node.trigger({ type: 'CompactionRequested' });
   }

@@ -67,7 +67,7 @@ export class KeyQueue {
     backend: BackendClient,
     leases: LeaseService,
     watch: WatchService,
-    awaitedTxns?: EtcdBackend['awaitedTxns'],
+    awaitedTxns: EtcdBackend['awaitedTxns'],
   ) {
     this.#awaitedTxns = awaitedTxns;
     this.#backend = backend;
@@ -151,14 +151,14 @@ export class KeyQueue {
   async #write(shared: SharedKey, put: PutRequest, createRevision: number, call: Call): Promise<TxnResult> {
     const { name, key } = shared;
     const tag = randomInt(1, 2 ** 48);
-    this.#awaitedTxns?.set(tag, (result) => recordWrite(shared, result));
+    this.#awaitedTxns.set(tag, (result) => recordWrite(shared, result));
     const request = ifCreatedAt({ key, createRevision }, put, [range(onlyKey(key), { limit: tag })]);
     const success =
       createRevision === 0 ? [put] : [range(onlyKey(key)), lastInQueueBefore(name, createRevision), put];
     try {
       const result = await this.#txn({ ...request, success }, { client: call.client });
       recordWrite(shared, result);
-      this.#awaitedTxns?.delete(tag);
+      this.#awaitedTxns.delete(tag);
       return result;
     } catch (thrown) {
       const cleanUp = async () => {
@@ -169,7 +169,7 @@ export class KeyQueue {
           // The leader may have responded before this server has applied either of them.
           await persistently(() => this.#backend.confirm());
         }
-        this.#awaitedTxns?.delete(tag);
+        this.#awaitedTxns.delete(tag);
         await this.#leave(shared);
       };
       void cleanUp();

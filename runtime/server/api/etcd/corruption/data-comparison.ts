@@ -148,7 +148,7 @@ export class DataComparison implements ServedComparison {
     const { node, clock } = this.#options;
     const query = encodePeerQuery({ ask: 'hash', revision });
     while (!this.#isStopped && clock.nowMs() < untilMs) {
-      const result = await node.askMember?.(member, query).catch(() => undefined);
+      const result = await node.askMember(member, query).catch(() => undefined);
       const hash = result && decodeHash(result);
       if (hash !== undefined) return hash;
       await new Promise<void>((resolve) => {

@@ -11,9 +11,6 @@ import { LeaseBatches } from './lease-batches.ts';
 const RETRY_MS = 50;
 const WAIT_MS = 7000;
 
-/** How many queries are sent at a time to a leader of an earlier release, which takes one lease in each. */
-const MAX_SINGLE_QUERIES = 8;
-
 const leaseLeaders = new WeakMap<EtcdBackend, LeaseLeader>();
 
 /** All client ports of a server share its batches, and so its connections to the leader. */
@@ -35,7 +32,9 @@ export async function queryLeaseLeader(
 /** See {@link ServedLeases}. Each kind of query has its own batches, so a renewal waits for no other kind. */
 class LeaseLeader {
   readonly renewals = new LeaseBatches((ids) => this.#query({ ask: 'renewLeases', ids }));
-  readonly remainingTimes = new LeaseBatches((ids) => this.#queryRemainingTimes(ids));
+  readonly remainingTimes = new LeaseBatches((ids) =>
+    this.#query({ ask: 'remainingTime', id: defined(ids[0]), moreIds: ids.slice(1) }),
+  );
   readonly #backend: BackendClient;
   /** Aborts at the next change of the leader. */
   #leaderChange = new AbortController();
@@ -46,20 +45,10 @@ class LeaseLeader {
   }
 
   async #followLeaders(): Promise<void> {
-    for await (const _ of this.#backend.node.leaders?.() ?? []) {
+    for await (const _ of this.#backend.node.leaders()) {
       this.#leaderChange.abort();
       this.#leaderChange = new AbortController();
     }
-  }
-
-  async #queryRemainingTimes(ids: readonly bigint[]): Promise<readonly number[]> {
-    const ask = 'remainingTime';
-    const times = [...(await this.#query({ ask, id: defined(ids[0]), moreIds: ids.slice(1) }))];
-    for (let start = times.length; start < ids.length; start += MAX_SINGLE_QUERIES) {
-      const singles = ids.slice(start, start + MAX_SINGLE_QUERIES).map((id) => this.#query({ ask, id }));
-      times.push(...(await Promise.all(singles)).flat());
-    }
-    return times;
   }
 
   async #query(query: LeaseQuery): Promise<readonly number[]> {
@@ -77,7 +66,7 @@ class LeaseLeader {
 
 async function queryOnce(backend: BackendClient, query: LeaseQuery): Promise<readonly number[] | undefined> {
   const { leaderId, memberId } = backend.status();
-  if (leaderId === memberId) return leaseTimes(backend.requireLeases(), query);
+  if (leaderId === memberId) return leaseTimes(backend.node.leases, query);
   // This fails if the leader is unknown or unreachable. The caller retries.
   const result = await backend.askLeader(encodePeerQuery(query)).catch(() => undefined);
   return result === undefined ? undefined : decodeLeaseTimes(result);
@@ -85,13 +74,13 @@ async function queryOnce(backend: BackendClient, query: LeaseQuery): Promise<rea
 
 /** Runs the query on the leader. Returns undefined if this server is not the leader or ReadIndex fails. */
 export async function leaseTimes(
-  leases: ServedLeases | undefined,
+  leases: ServedLeases,
   query: LeaseQuery,
 ): Promise<readonly number[] | undefined> {
   try {
-    if (query.ask === 'renewLeases') return await leases?.renew(query.ids);
-    const ids = [query.id, ...(query.moreIds ?? [])];
-    const times = await Promise.all(ids.map((id) => leases?.remainingMs(id)));
+    if (query.ask === 'renewLeases') return await leases.renew(query.ids);
+    const ids = [query.id, ...query.moreIds];
+    const times = await Promise.all(ids.map((id) => leases.remainingMs(id)));
     return times.every((time) => time !== undefined) ? times : undefined;
   } catch (cause) {
     rethrowIfBroken(cause);

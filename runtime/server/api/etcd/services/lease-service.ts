@@ -34,7 +34,7 @@ export class LeaseService {
   }
 
   async leaseGrant(message: rpc.LeaseGrantRequest, call: Call): Promise<rpc.LeaseGrantResponse> {
-    const { minTtl } = this.#backend.requireLeases();
+    const { minTtl } = this.#backend.node.leases;
     if (message.TTL > MAX_TTL) {
       // As in etcd, a NOSPACE alarm takes precedence over the TTL error.
       const { members } = await this.#backend.ask('alarms', { kind: 'alarms' }, call);
@@ -77,7 +77,6 @@ export class LeaseService {
     { ID: id, keys: withKeys }: rpc.LeaseTimeToLiveRequest,
     call: Call,
   ): Promise<rpc.LeaseTimeToLiveResponse> {
-    this.#backend.requireLeases();
     const [remainingMs = 0] = await queryLeaseLeader(
       this.#backend,
       { ask: 'remainingTime', id },
@@ -120,7 +119,6 @@ export class LeaseService {
    * concurrently could appear to have been renewed after its revocation.
    */
   async #renew(id: bigint, call: Call): Promise<rpc.LeaseKeepAliveResponse> {
-    this.#backend.requireLeases();
     const { revision } = await this.#backend.readLocally('size', { kind: 'size' }, { signal: call.signal });
     await this.#backend.gate.admit(call, this.#backend.renewalRule, id);
     const header = this.#backend.header(revision);

@@ -85,7 +85,7 @@ function peerMetrics({ probes }: ServerCounters): readonly Metric[] {
 function trafficMetrics(node: EtcdBackend, { clients }: ServerCounters): readonly Metric[] {
   const { memberId, members } = node.status();
   const peers = members.flatMap(({ id }) => {
-    const traffic = id === memberId ? undefined : node.trafficWith?.(id);
+    const traffic = id === memberId ? undefined : node.trafficWith(id);
     return traffic === undefined ? [] : [{ id: id.toString(16), traffic }];
   });
   return [

@@ -11,7 +11,7 @@ import { ServerHistory } from './server-history.ts';
 
 /** How often the leader is polled. An election timeout is longer than this, so no leader is missed. */
 const POLL_MS = 100;
-/** The interval while there is a leader whose loss the node would report. It saves idle CPU time. */
+/** The interval while there is a leader, whose loss the node would report. It saves idle CPU time. */
 const CALM_POLL_MS = 1000;
 
 export class ServerCounters {
@@ -56,7 +56,7 @@ export class ServerCounters {
   }
 
   async #followLeaders(): Promise<void> {
-    for await (const _ of this.#node.leaders?.() ?? []) {
+    for await (const _ of this.#node.leaders()) {
       if (this.#ports === 0) return;
       this.#poll();
     }
@@ -70,7 +70,7 @@ export class ServerCounters {
   #poll(): void {
     const status = this.#status();
     this.observeLeader(status);
-    this.#pollAfter(this.#leaderId !== null && this.#node.leaders !== undefined ? CALM_POLL_MS : POLL_MS);
+    this.#pollAfter(this.#leaderId === null ? POLL_MS : CALM_POLL_MS);
     if (status === undefined) return;
     const timeMs = Date.now();
     this.history.noteRole(status, timeMs);

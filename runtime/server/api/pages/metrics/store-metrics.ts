@@ -14,7 +14,7 @@ const COUNT_KEYS = encodeRequest(range({ key: first, rangeEnd: first }, { countO
 
 /** Omits size and key count until the log has been replayed after a restart. */
 export async function storeMetrics(node: EtcdBackend): Promise<readonly Metric[]> {
-  const hasRecovered = node.status().hasRecovered !== false;
+  const { hasRecovered } = node.status();
   return [
     ...(hasRecovered ? await contentMetrics(node) : []),
     ...(await comparisonMetrics(node)),

@@ -47,7 +47,6 @@ export type Step = { readonly record: ActorRecord; readonly draft?: Draft };
 /** The cache is emptied whenever this much has been added. A record counts as at least 1 KiB. */
 const MAX_CACHED_CHARACTERS = 8 * 1024 * 1024;
 const ATTEMPTS_BEFORE_TURN = 2;
-const MAX_CONFLICT_PAUSE_MS = 32;
 
 export class Committer {
   readonly store: Store;
@@ -149,10 +148,6 @@ export class Committer {
       }
       const turn = turnId === undefined ? undefined : { id: turnId, readMs: view.nowMs };
       if (await this.#carryOut(planFor(this.chart, address, view, calls), queue, turn)) return;
-      // A leader of an earlier release, whose view lacks `isIdle`, grants no turns. Back off at random
-      // instead.
-      if (view.isIdle === undefined)
-        await pause(environment, environment.random() * Math.min(2 ** conflicts, MAX_CONFLICT_PAUSE_MS));
     }
   }
 

@@ -31,7 +31,6 @@ import {
   discardTasks,
   finish,
   type Lease,
-  OUTBOX_CHECK_MS,
   release,
   renew,
   resume,
@@ -126,7 +125,7 @@ function addTasks(state: State, change: Change, timerDueMs: number | undefined, 
     const before = previous === '' ? undefined : state.tasks.get(taskKey(address, previous));
     if (before !== undefined) {
       state.tasks.set(taskKey(address, previous), { ...before, next: id });
-      Object.assign(task, { previous, dueMs: nowMs + OUTBOX_CHECK_MS });
+      Object.assign(task, { previous, dueMs: NEVER });
       waiting.push(id);
     } else if (claim !== undefined && index < claim.count)
       Object.assign(task, { owner: claim.owner, dueMs: nowMs + claim.leaseMs });
@@ -212,7 +211,7 @@ function expire(
 
 type Page = { map: 'actors' | 'problems'; prefix: string; after?: string | undefined };
 
-/** An actor or a problem. Members of earlier releases return only the key and the text. */
+/** An actor, or a problem with the state of its task. */
 export type Listed = {
   readonly key: string;
   readonly text: string | undefined;

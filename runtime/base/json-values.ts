@@ -1,5 +1,5 @@
 /**
- * Which values may be stored as JSON. There are three sets of rules, and released programs rely on each:
+ * Which values may be stored as JSON. There are three sets of rules:
  * - Typed machines (`strictJson`) accept only plain data, so that their static types hold at run time.
  * - Maps and tables (`lenientJson`) also accept what JSON.stringify converts, such as a Date, which is read
  *   back as a string. They refuse a value whose content would be lost, such as a Map, and set no depth limit.

@@ -20,8 +20,8 @@ export const wholeNumber = (least: number, most = 2 ** 48): Range => ({ least, m
 
 /**
  * What an option accepts: a number in a range, a value of some type, or nested options. Options of type `any`
- * or `unlisted` are validated elsewhere. Error messages never suggest an `unlisted` option, such as a
- * deprecated one.
+ * or `unlisted` are validated elsewhere. Error messages never suggest an `unlisted` option, which is
+ * internal.
  */
 export type OptionType = Range | ValueType | 'any' | 'unlisted' | OptionGroup;
 
@@ -81,8 +81,8 @@ export function validateOptions<Options extends object>(
 }
 
 /**
- * Like `validateOptions`, with the differences that actors were released with: it checks only own enumerable
- * properties, and it also refuses null, and an unknown name whose value is undefined.
+ * Like `validateOptions`, but for actors: it checks only own enumerable properties, and it also refuses
+ * null, and an unknown name whose value is undefined.
  */
 export function validateOwnOptions(call: string, given: unknown, types: Record<string, Range | ValueType>) {
   const scope = { call, root: types, path: [] };

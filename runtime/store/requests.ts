@@ -183,7 +183,7 @@ export interface TakeExpiryTokenRequest {
 }
 
 /**
- * Tells all servers how long leases have left. It changes no replicated state, and needs cluster version 5.
+ * Tells all servers how long leases have left. It changes no replicated state.
  * It is rejected unless it has the current `expiryToken`.
  */
 export interface LeaseTimesRequest {

@@ -155,8 +155,8 @@ export class HostSpace {
   }
 
   /**
-   * A host cannot clear its own flag after it was rolled back to the previous release, or restarted without
-   * opening a table. It is reachable then, so the flag would block the writes to its shards for ever.
+   * A host cannot clear its own flag after it has restarted without opening a table. It is reachable then,
+   * so the flag would block the writes to its shards for ever.
    */
   async #clearIfAbandoned(host: string): Promise<void> {
     if (host === this.#host.id || !this.isFull(host)) return;

@@ -31,7 +31,7 @@ interface Invitation {
 
 export class InternalGroups {
   readonly #host: RaftHost;
-  /** The hosts that were invited on their present connection. An earlier release declines. */
+  /** The hosts that were invited on their present connection. */
   readonly #invited = new Map<NodeId, { hasDeclined: boolean }>();
   /** When the directory was first read since the start. From then on, this host knows all its shards. */
   #readAtMs: number | null = null;

@@ -51,7 +51,7 @@ export async function issueToken(
 export function latestAttemptOf(source: SharedStore, { number }: Migration): string | undefined {
   const found = source.readLocal(range(onlyKey(OUTGOING)));
   const [pair] = found.kind === 'range' ? found.kvs : [];
-  // The previous release stores an empty value.
+  // Earlier releases have stored an empty value.
   const [note, prefix] = [pair === undefined ? '' : textOfBytes(pair.value), `${number} `];
   return note.startsWith(prefix) ? note.slice(prefix.length) : undefined;
 }

@@ -26,7 +26,7 @@ const WRITERS_SHARE = 1 / 4;
 const BURST_BYTES = 256 * 1024;
 /** Copying a row, however small, takes about as long as copying this many bytes. */
 const ROW_OVERHEAD_BYTES = 128;
-/** Hosts of earlier releases hold no write back. The copy stops chasing them after losing so many rounds. */
+/** Writes are held back only for a time. The copy stops chasing them after losing so many rounds. */
 const MAX_LOST_ROUNDS = 8;
 /**
  * Up to this many bytes of final changes are sent in the command that activates the target. Writers are then

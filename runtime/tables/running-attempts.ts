@@ -62,7 +62,7 @@ export class RunningAttempts {
     }
   }
 
-  /** Two flags: the migration is running, and its copy is behind. Earlier releases know only the first. */
+  /** Two flags: the migration is running, and its copy is behind. */
   #stateOf(shard: number): Uint8Array {
     return Uint8Array.of(this.running.has(shard) ? 1 : 0, this.running.get(shard)?.() ? 1 : 0);
   }

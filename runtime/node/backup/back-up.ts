@@ -168,18 +168,15 @@ async function dataOf(host: RaftHost, createdMs: number, allowMissing: boolean) 
   };
 }
 
-/**
- * A group need not have a replica on this host. A host that is down, or runs an earlier release, adds none.
- */
+/** A group need not have a replica on this host. A host that is down adds none. */
 async function groupsOfCluster(host: RaftHost, allowMissing: boolean): Promise<readonly string[]> {
   const { id, links, clock, dialledMs } = host;
   const known = [...(Object.keys(host.peers) as NodeId[]), ...links.neighbours];
   const isDialling = () => !host.isStopped && known.some((peer) => peer !== id && !links.isReachable(peer));
   while (clock.nowMs() < dialledMs + FIRST_DIAL_MS && isDialling()) await pause(clock, RETRY_MS);
   const ask = (peer: NodeId) =>
-    links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, (cause: unknown) => {
-      // An earlier release refuses the call.
-      if (allowMissing || cause instanceof NotLeaderError) return [];
+    links.calls.call(peer, 'groups', new Uint8Array(0)).then(fromJson, () => {
+      if (allowMissing) return [];
       // With this class, `raftchart admin` goes on to the next host. The fault may be this one's.
       throw new NotLeaderError(
         `Cannot back up everything on ${id}: ${peer} was connected, but has not listed its groups. ` +

@@ -248,8 +248,8 @@ export class BackupWriter {
     }
     const content = writer.finish();
     if (content.length > MAX_CONTENT_BYTES) {
-      // A host of the previous release limits a page only by its number of rows. A single row always fits,
-      // because it was written by one command of at most 4 MiB.
+      // A page from a stopped host is limited only by its number of rows. A single row always fits, because
+      // it was written by one command of at most 4 MiB.
       const half = rows.length >> 1;
       return (await this.addRows(rows.slice(0, half))) + (await this.addRows(rows.slice(half)));
     }

@@ -24,6 +24,7 @@ import {
   type Hello,
   NO_CALL,
   type OpenConnection,
+  objectionToRelease,
   PROTOCOL_VERSION,
 } from './protocol.ts';
 
@@ -69,7 +70,7 @@ export async function askCluster<Result>(
     // A member that was left behind still lists the addresses at which a restored cluster runs now.
     const id = greeting.history?.id;
     if ((expected.get(endpoint) ?? id) !== id) throw new PassedOver('it has another history');
-    for (const address of greeting.members ?? []) {
+    for (const address of greeting.members) {
       const open = endpoints.has(address) || problems.has(address) ? undefined : dialler(address);
       if (open === undefined) continue;
       endpoints.set(address, open);
@@ -172,7 +173,8 @@ async function askMember(
     const { kind, payload } = await connection.next();
     const greeting = Object(fromJson(payload));
     if (kind !== 'greeting') throw new AccessDeniedError(greeting.reason);
-    if (greeting.hasAdmin !== true) throw new AccessDeniedError('its release has no commands for operators');
+    const objection = objectionToRelease(greeting);
+    if (objection !== null) throw new AccessDeniedError(objection);
     onGreeting(greeting);
     throwIfAborted(output);
     connection.begin(request);

@@ -48,7 +48,7 @@ export class FollowedHistory {
       this.#used = greeting;
       this.#leaderlessTicks = 0;
     }
-    for (const address of greeting.members ?? []) this.#addresses.add(address);
+    for (const address of greeting.members) this.#addresses.add(address);
     this.#silentTicks = 0;
     return null;
   }
@@ -76,11 +76,9 @@ export class FollowedHistory {
   /** For a new cluster, whose data may be missing by mistake. */
   #reasonToDoubt(used: Greeting, offered: Greeting): string | null {
     if (this.#silentTicks < SUSPECT_TICKS) return 'that still responds';
-    const isAtOldAddresses = (offered.members ?? []).every((address) => this.#addresses.has(address));
-    return isAtOldAddresses && sizeOf(offered) < sizeOf(used)
+    const isAtOldAddresses = offered.members.every((address) => this.#addresses.has(address));
+    return isAtOldAddresses && offered.size < used.size
       ? 'it may be a member of that which has lost its data. To use it all the same, restart this client'
       : null;
   }
 }
-
-const sizeOf = ({ members = [], size = members.length }: Greeting) => size;

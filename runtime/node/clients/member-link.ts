@@ -2,7 +2,14 @@
 
 import type { Clock, Random } from '../../raft/clock/clock.ts';
 import { fromJson } from '../base/json.ts';
-import { type Frame, FrameStream, type Greeting, NO_CALL, type OpenConnection } from './protocol.ts';
+import {
+  type Frame,
+  FrameStream,
+  type Greeting,
+  NO_CALL,
+  type OpenConnection,
+  objectionToRelease,
+} from './protocol.ts';
 
 /**
  * Time is counted in ticks, not read from a clock. A client that was paused or blocked sees only one tick,
@@ -145,7 +152,7 @@ export class MemberLink {
   }
 
   #onGreeting(greeting: Greeting): void {
-    const rejection = this.#dependencies.checkGreeting(greeting, this);
+    const rejection = objectionToRelease(greeting) ?? this.#dependencies.checkGreeting(greeting, this);
     if (rejection !== null) return this.#stream?.close(rejection);
     this.#stream?.limitPayloads(MAX_RESPONSE_BYTES);
     this.#greeting = greeting;

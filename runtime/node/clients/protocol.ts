@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { invalidArgument } from '../../base/option-checks.ts';
+import { OLDEST_PEER_RELEASE } from '../../base/package-version.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { LENGTH_BYTES } from '../../raft/transport/message-frame.ts';
@@ -57,20 +58,24 @@ export const ownerTagOf = (credential: string): string =>
 /** The response to `hello` and `ping`. A member also sends it when it learns of a new leader or member. */
 export interface Greeting {
   readonly cluster: string;
-  /** Null until the member knows it. Released members omit this, and `size`. */
-  readonly history?: History | null;
+  /** Null until the member knows it. */
+  readonly history: History | null;
   /** The number of members. */
-  readonly size?: number;
+  readonly size: number;
   readonly role: 'leader' | 'follower' | 'leaderless';
   readonly electionTimeoutMs: number;
   readonly clockDrift: number;
-  /** The client addresses of the members, as far as they are known. Released members do not send them. */
-  readonly members?: readonly string[];
-  /** Earlier releases ignore `isAdmin`, and omit this. */
-  readonly hasAdmin?: boolean;
+  /** The client addresses of the members, as far as they are known. */
+  readonly members: readonly string[];
+  /** `raftchart admin` of the previous release refuses a member without this. */
+  readonly hasAdmin: true;
   /** True while the leader transfers its leadership. */
   readonly isHandingOver?: boolean;
 }
+
+/** Why a client cannot use the member, or null. Only the oldest releases can be told from their greeting. */
+export const objectionToRelease = ({ size }: Partial<Greeting>): string | null =>
+  size === undefined ? `its release is too old for this client: upgrade it to ${OLDEST_PEER_RELEASE}` : null;
 
 export interface TableRequest {
   readonly name: string;

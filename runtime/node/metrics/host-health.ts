@@ -20,8 +20,8 @@ export interface HostHealth {
   readonly cluster: string;
   /** The other hosts: those of `peers` and of the tables, and the voters of all groups. */
   readonly hosts: readonly { readonly id: string; readonly isReachable: boolean }[];
-  /** The hosts that were retired or removed. Absent in the previous release. */
-  readonly removed?: readonly string[];
+  /** The hosts that were retired or removed. */
+  readonly removed: readonly string[];
   /** The groups that run on this host. */
   readonly groups: readonly GroupHealth[];
   /** The shards of all tables, including those without a replica on this host. */
@@ -46,7 +46,7 @@ export interface ShardKeys {
   readonly group: string;
   readonly table: string;
   readonly members: readonly string[];
-  /** The desired number of replicas. Absent for a shard that is being filled, and in the previous release. */
+  /** The desired number of replicas. Absent for a shard that is being filled. */
   readonly copies?: number;
   /** For a hash-sharded table, the shard's fraction of all keys. Otherwise [from, to); null is unbounded. */
   readonly keys: number | { readonly from: string; readonly to: string | null };

@@ -251,7 +251,7 @@ export class ClientSession {
       }
       // The member has already waited for as long as all attempts would.
       if (call.unknown instanceof FinalTimeoutError) break;
-      // A member of an earlier release lets calls time out while the cluster is merely busy.
+      // Timeouts do not count while other calls get responses: the cluster is merely busy.
       if (responseCount < this.responseCount) timeouts = 0;
       responseCount = this.responseCount;
       if (call.unknown instanceof RequestTimeoutError) timeouts += 1;

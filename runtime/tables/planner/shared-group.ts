@@ -25,7 +25,8 @@ export function inStepWithSharedGroup(
   view: ClusterView,
   steps: readonly DirectoryStep[],
 ): readonly (DirectoryStep | AnnounceStep)[] {
-  if (!canFollow(view)) return steps;
+  // The directory does not wait for a group that has lost its quorum.
+  if (!hasSharedQuorum(view, (host) => view.healthOf(host) !== 'lost')) return steps;
   if (view.observed.directory.some(({ isVoteChanging }) => isVoteChanging)) return [];
   const from = view.voters;
   const changes = steps.flatMap((step) => (step.kind === 'reconfigure' ? step.changes : []));
@@ -39,12 +40,6 @@ export function inStepWithSharedGroup(
   // A current announcement is replaced even if no change is due, or the group would stay ahead for ever.
   if (isAnnounced ? keepsVoters || known.isDone : keepsVoters && !isCurrent) return steps;
   return isAnnounced ? [] : [{ kind: 'announce', change: { from, to, isDone: false } }];
-}
-
-/** The directory does not wait for a group that has lost its quorum, nor for hosts of earlier releases. */
-function canFollow(view: ClusterView): boolean {
-  const isOld = (host: string) => view.isLive(host) && view.observed.reports.get(host)?.shared === undefined;
-  return !view.hosts.some(isOld) && hasSharedQuorum(view, (host) => view.healthOf(host) !== 'lost');
 }
 
 /** Whether the hosts that satisfy `counts` are a quorum of the shared group. Default: the live ones. */

@@ -1,7 +1,7 @@
 /** An error takes the branch that it takes in XState, or none. A success is never taken for an error. */
 
 import assert from 'node:assert/strict';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import {
   type AnyActorRef,
   type AnyStateMachine,
@@ -13,8 +13,7 @@ import {
 import { decode, encode } from '../../../runtime/actors/values.ts';
 import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
 import { type OpenedMachine, openMachine } from '../../../runtime/entry-points/raftchart.ts';
-import { TypedSender } from '../../../runtime/member/machines/call-sender.ts';
-import { all, DAY_MS, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
+import { all, isDone, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 type Commands = OpenedMachine<typeof actorStore>['commands'];
 type Scope = { self: AnyActorRef; system: AnyActorRef['system'] };
@@ -393,46 +392,10 @@ describe('a named action', () => {
       expect(ran).toEqual([0, 1, 2, 3, 4]);
     });
 
-    it.each([false, true])(
-      'moves no cursor of a stopped actor, on which earlier releases throw: %s',
-      async (stops) => {
-        const { cluster, orders } = await open(orderOf({ a: async () => {}, b() {}, c: async () => {} }));
-        await orders.start('a');
-        const send = vi.spyOn(TypedSender.prototype, 'send');
-        onTestFinished(() => send.mockRestore());
-        const a = vi.fn(async () => stops && (await orders.stop('a')));
-        const { worker } = startWorker(openActors(cluster, orderOf({ a, b() {}, c: async () => {} })));
-
-        await expect.poll(() => a).toHaveResolved();
-        await worker.close();
-
-        expect(send.mock.calls.some(([{ fullName }]) => fullName.endsWith('.advance'))).toBe(!stops);
-      },
-    );
-
     it('does not count towards the 500 tasks and messages of a step', async () => {
       const orders = await alternating(503, () => {});
 
       expect((await orders.getSnapshot('a'))?.value).toBe('paying');
-    });
-
-    it('loses no action if a worker that knows no startOf has ended the first task', async () => {
-      const ran: number[] = [];
-      const claim = {
-        chart: 'order',
-        lane: 'work',
-        owner: 'older',
-        leaseMs: DAY_MS,
-        limit: 1,
-        maxCrashes: 5,
-      } as const;
-      const endFirstTask = async (commands: Commands) => {
-        for (const { key } of await commands.claim(claim)) await commands.finish({ key });
-      };
-
-      await alternating(5, (index) => ran.push(index), endFirstTask);
-
-      await expect.poll(() => ran).toEqual([1, 0, 2, 3, 4]);
     });
 
     it.each([0, 1, 2, 4])('lets action %i be retried with its key, and skipped alone', async (failing) => {

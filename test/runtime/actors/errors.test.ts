@@ -122,7 +122,7 @@ it('is an instance of its class, even if another has the same name', () => {
   expect(inStep(() => classes.map((Invalid, at) => errors[at] instanceof Invalid))).toEqual([true, true]);
 });
 
-it('is written in the format that earlier releases read', () => {
+it('is written in format 1', () => {
   expect(encode('event', new Declined('no', { cause: [new Set()] }))).toMatch(/^\[1,/);
   expect(encode('event', [new Set()])).toMatch(/^\[2,/);
 });

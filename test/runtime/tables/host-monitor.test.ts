@@ -2,19 +2,25 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { TABLE_VERSION } from '../../../runtime/groups/host-versions.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { bytesOfText } from '../../../runtime/member/store-keys.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import type { HostReport } from '../../../runtime/tables/planner/cluster-view.ts';
 import { HostMonitor } from '../../../runtime/tables/planner/host-monitor.ts';
 
-const report: HostReport = { usedBytes: 7, quotaBytes: null, replicas: [], groups: [] };
+const report: HostReport = {
+  usedBytes: 7,
+  quotaBytes: null,
+  replicas: [],
+  groups: [],
+  shared: { lastLogIndex: 0, voters: [], oldVoters: [] },
+  problems: {},
+};
 const response = bytesOfText(JSON.stringify(report));
 
 function monitorThatCalls(call: (host: string) => Promise<Uint8Array>): HostMonitor {
   const links = { calls: { handle: () => {}, call }, isReachable: () => true };
-  const host = { id: 'own', clock: new VirtualClock(), links, versions: { current: TABLE_VERSION } };
+  const host = { id: 'own', clock: new VirtualClock(), links };
   return new HostMonitor(host as unknown as RaftHost, () => report);
 }
 

@@ -99,7 +99,7 @@ describe('a host at its quota', () => {
     await whenPossible(() => two.set('b', 'x'));
   });
 
-  it('does not block the others after a restart without tables, or with the previous release', async () => {
+  it('does not block the others after a restart without tables', async () => {
     const { hosts, tables } = await withSmallHost(3);
     const isReachable = () => hosts.host('h2').links.isReachable('h1' as NodeId);
     const flags = openMap((await HostTables.of(hosts.host('h2'))).directory.node, 'full hosts');

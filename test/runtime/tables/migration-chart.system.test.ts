@@ -32,7 +32,7 @@ describe('the model checker finds', () => {
     ['the leader cancels only in the directory', 'the directory names a shard that does not own the range'],
     ['the source cancels by raising its epoch', 'the owner lacks an acknowledged write'],
     [
-      'a host of the previous release ignores the cancellation',
+      'the source lets a deposed leader seal after the cancellation',
       'the directory names a shard that does not own the range',
     ],
   ] as const)('that if %s, %s', (fault, property) => {

@@ -20,7 +20,7 @@ export type Fault =
   | 'the source refuses to seal twice'
   | 'the leader cancels only in the directory'
   | 'the source cancels by raising its epoch'
-  | 'a host of the previous release ignores the cancellation';
+  | 'the source lets a deposed leader seal after the cancellation';
 
 function transitions<Context extends object>(handlers: Handlers<Context>) {
   const actionOf = (handle: Handlers<Context>[string]) =>
@@ -56,7 +56,7 @@ const faults: Readonly<Record<Fault, typeof source>> = {
         ? cancelInSource(own, event)
         : [{ isCancelled: true, epoch: NUMBER }, cancelled],
   },
-  'a host of the previous release ignores the cancellation': {
+  'the source lets a deposed leader seal after the cancellation': {
     Seal: (own, event) => seal(event.from === 'deposed' ? { ...own, isCancelled: false } : own, event),
   },
 };

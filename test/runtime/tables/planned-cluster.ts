@@ -23,7 +23,6 @@ export const LOST_AFTER_MS = 300_000;
 const MAX_ROUNDS = 500;
 
 export class PlannedCluster {
-  version = 2;
   leader: string;
   hosts: readonly HostRecord[] = [];
   directory: readonly DirectoryMember[];
@@ -49,12 +48,12 @@ export class PlannedCluster {
   }
 
   get view(): ClusterView {
-    const { leader: id, version, directory, silentMs, pinned } = this;
+    const { leader: id, directory, silentMs, pinned } = this;
     const running = [...directory, ...this.hosts]
       .map(({ name }) => name)
       .filter((name) => !silentMs.has(name) && this.stateOf(name) !== 'removed');
     const reports = new Map(running.map((host) => [host, this.#reportOf(host)]));
-    const observed = { id, version, lostAfterMs: LOST_AFTER_MS, directory, silentMs, reports, pinned };
+    const observed = { id, lostAfterMs: LOST_AFTER_MS, directory, silentMs, reports, pinned };
     return new ClusterView({ hosts: this.hosts, tables: new Map(this.tables) }, observed);
   }
 
@@ -177,6 +176,7 @@ export class PlannedCluster {
       });
     const usedBytes = replicas.reduce((sum, { bytes }) => sum + bytes, 0);
     const groups = this.groups.get(host) ?? [];
-    return { usedBytes, quotaBytes: this.quotas.get(host) ?? null, replicas, groups };
+    const shared = { lastLogIndex: 0, voters: [], oldVoters: [] };
+    return { usedBytes, quotaBytes: this.quotas.get(host) ?? null, replicas, groups, shared, problems: {} };
   }
 }

@@ -294,34 +294,18 @@ describe('the planner', () => {
     expect(cluster.record.parts[0]?.members).not.toContain('h5');
   });
 
-  it('cancels a migration whose target has no quorum, but not while a host runs the previous release', () => {
+  it('cancels a migration whose target has no quorum', () => {
     const cluster = clusterOf('12345', ['123']);
     const places = { start: '' as ByteString, end: null };
     cluster.take({ kind: 'balance', table: 'orders', from: 1, members: named('45'), places });
     cluster.silentMs.set('h5', 10_000);
 
-    cluster.version = 1;
-    cluster.settle();
-    expect(problemsOf(cluster.view).at(-1)).toContain('only once all hosts run this release');
-    cluster.version = 2;
     cluster.settle();
 
     expect(cluster.record).toMatchObject({ underWay: [], cancelled: [1], parts: [{ id: 1 }] });
   });
 
-  it('demotes no healthy voter while a host may run the previous release', () => {
-    const cluster = new PlannedCluster(['h1', 'h2', 'h3', 'h4']);
-    cluster.version = 1;
-
-    cluster.settle();
-    expect(cluster.view.voters).toHaveLength(4);
-
-    cluster.version = 2;
-    cluster.settle();
-    expect(cluster.view.voters).toHaveLength(3);
-  });
-
-  it('keeps the number of replicas of a table that the previous release has created', () => {
+  it('keeps the number of replicas of a table that an earlier release has created', () => {
     const cluster = clusterOf('123', ['1', '23']);
     const { copies: _, ...record } = cluster.record;
     cluster.tables.set('orders', record);

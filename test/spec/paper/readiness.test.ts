@@ -108,7 +108,7 @@ describe('a leader', () => {
     expect(caughtUpOf(respond(settled('ready'), 'behind'))).toEqual(['n3']);
   });
 
-  test('takes a follower of an earlier release, which reports nothing, as ready (thesis §4.2.1)', () => {
+  test('takes a follower that reports nothing as ready (thesis §4.2.1)', () => {
     const { readiness: _, ...response } = accepted({ matchIndex: 1 });
 
     const leading = settled('ready').step(response);

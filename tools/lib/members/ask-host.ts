@@ -18,7 +18,7 @@ const health = z.object({
   id: z.string(),
   cluster: z.string(),
   hosts: z.array(z.object({ id: z.string(), isReachable: z.boolean() })),
-  removed: names.exactOptional(),
+  removed: names,
   groups: z.array(
     z.object({
       name: z.string(),

@@ -22,9 +22,9 @@ export interface AdminTarget {
 export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'tables' | 'isSettled'>> {
   /** The member that has responded. */
   readonly member: string;
-  /** The version of the package that it runs. Members of version 0.1.0 omit it. */
-  readonly raftchartVersion?: string;
-  /** Null until the member knows it. Earlier releases omit it. */
+  /** The version of the package that it runs. */
+  readonly raftchartVersion: string;
+  /** Null until the member knows it. */
   readonly history?: History | null;
   /** On hosts, the next four fields describe the group of locks, maps and typed machines. */
   readonly leader: string | null;

@@ -4,7 +4,6 @@ import { membersOf, type NodeId } from '../../../../generated/vocabulary.ts';
 import type { HealthProblem } from '../../../member/health.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
 import { fromJson, toJson } from '../../base/json.ts';
-import { rejectionOf } from '../../transport/peer-query.ts';
 
 type QueryPeer = (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
 
@@ -31,8 +30,7 @@ async function problemOf(node: RaftNode, peer: NodeId): Promise<HealthProblem | 
   try {
     const response = await peerQueries.get(node)?.(peer, toJson({ ask: 'health' }), QUERY_TIMEOUT_MS);
     return Object(response && fromJson(response)).problem ?? null;
-  } catch (thrown) {
-    // An earlier release rejects the query, and is judged by its connection alone.
-    return rejectionOf(thrown) === undefined ? 'silent' : null;
+  } catch {
+    return 'silent';
   }
 }

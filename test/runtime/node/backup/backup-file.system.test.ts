@@ -48,7 +48,7 @@ describe('a backup file', () => {
     expect(await keysIn(await written(newDirectory()))).toEqual(['a', 'b']);
   });
 
-  it('can be read if a page has more than 16 MiB, as from a host of the previous release', async () => {
+  it('can be read if a page has more than 16 MiB, as from a stopped host', async () => {
     const path = join(newDirectory(), 'backup');
     const value = Buffer.alloc(40_000);
     const rows = Array.from({ length: 500 }, (_, at) => ({ ...row(String(at)), value }));

@@ -46,7 +46,7 @@ export interface PortSettings {
   readonly maxConnections?: number;
   readonly limits?: Partial<ClientLimits>;
   readonly cluster?: string;
-  /** The address that a member advertises. Default: none, as in a released member. */
+  /** The address that a member advertises. Default: none. */
   readonly advertise?: (id: string) => string;
 }
 

@@ -17,7 +17,16 @@ function history(id: string, beganMs: number, ...ancestors: readonly string[]): 
 }
 
 function greeting(of: History | null, members = ['a:1', 'b:1', 'c:1']): Greeting {
-  return { cluster: 'shop', role: 'leader', electionTimeoutMs: 400, clockDrift: 0, history: of, members };
+  const timing = { electionTimeoutMs: 400, clockDrift: 0 };
+  return {
+    cluster: 'shop',
+    role: 'leader',
+    ...timing,
+    history: of,
+    members,
+    size: members.length,
+    hasAdmin: true,
+  };
 }
 
 /** A client that has used these histories in turn, and has not heard from the last one for a while. */

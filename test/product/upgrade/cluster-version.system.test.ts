@@ -1,0 +1,131 @@
+/** A build with the next cluster version meets the previous release: its delay, its hold and its start. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import * as earlier from '../../../runtime/entry-points/node.ts';
+import {
+  FIRST_CLUSTER_VERSION as FIRST,
+  LATEST_CLUSTER_VERSION,
+} from '../../../runtime/node/cluster/cluster-version.ts';
+import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { post } from '../../runtime/server/api/served.ts';
+import { newDirectory } from '../../setup/new-directory.ts';
+import { editedLibrary, type Library, type MemberOptions, MixedMembers, NAMES } from './edited-library.ts';
+
+const NEXT = LATEST_CLUSTER_VERSION + 1;
+const FOR_A_LONG_TIME = { machineVersionDelayMs: 2 ** 30 };
+
+let next: Library;
+beforeAll(async () => {
+  const row = `...DISK_FORMATS, { since: ${NEXT} },`;
+  const edited = await editedLibrary('runtime/node/cluster/cluster-version.ts', '...DISK_FORMATS,', row);
+  next = edited.library;
+  return edited.remove;
+});
+
+const versionsOf = (cluster: MixedMembers) => NAMES.map((id) => cluster.versionOf(id));
+const everywhere = (version: number) => NAMES.map(() => version);
+
+/** Restarts the members one by one, and writes through each. Returns the keys. */
+async function roll(cluster: MixedMembers, library: Library, options: () => MemberOptions = () => ({})) {
+  const keys: string[] = [];
+  for (const id of NAMES) {
+    await cluster.start(id, library, options());
+    const key = crypto.randomUUID();
+    await whenPossible(() => cluster.mapOn(id).set(key, 1));
+    keys.push(key);
+  }
+  return keys;
+}
+
+describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
+  async function founded(library: Library, options: MemberOptions = {}, ids = NAMES) {
+    const cluster = await MixedMembers.prepare(kind);
+    const [first] = await Promise.all(ids.map((id) => cluster.start(id, library, options)));
+    await Promise.all(ids.map((id) => whenPossible(() => cluster.mapOn(id).set('first', 1))));
+    return { cluster, first: first as NonNullable<typeof first> };
+  }
+
+  it('a new cluster gets the next version without the delay, once all founders have started', async () => {
+    const { cluster } = await founded(next, FOR_A_LONG_TIME, ['n1', 'n2']);
+    expect(['n1', 'n2'].map((id) => cluster.versionOf(id))).toEqual([FIRST, FIRST]);
+
+    await cluster.start('n3', next, FOR_A_LONG_TIME);
+
+    await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(NEXT));
+  });
+
+  it('a late founder of the next release does not lock out the members of the previous one', async () => {
+    const { cluster } = await founded(earlier, {}, ['n1', 'n2']);
+
+    await cluster.start('n3', next);
+
+    expect(await whenPossible(() => cluster.mapOn('n3').get('first'))).toBe(1);
+    expect(versionsOf(cluster)).toEqual(everywhere(FIRST));
+  });
+
+  it('a restored member does not start at the next version', async () => {
+    const { first } = await founded(earlier);
+    const file = join(newDirectory(), 'backup');
+    await whenPossible(() => earlier.backUp(first, file));
+    const restored = await MixedMembers.prepare(kind);
+    for (const id of ['n1', 'n2']) await next.restoreBackup(file, restored.directoryOf(id));
+
+    await Promise.all(['n1', 'n2'].map((id) => restored.start(id, next)));
+
+    expect(await whenPossible(() => restored.mapOn('n2').get('first'))).toBe(1);
+    expect(['n1', 'n2'].map((id) => restored.versionOf(id))).toEqual([FIRST, FIRST]);
+  });
+
+  it('an upgraded cluster can go back during the delay, and not after it', async () => {
+    const { cluster } = await founded(earlier);
+
+    const keys = [...(await roll(cluster, next, () => FOR_A_LONG_TIME)), ...(await roll(cluster, earlier))];
+    expect(versionsOf(cluster)).toEqual(everywhere(FIRST));
+    keys.push(...(await roll(cluster, next)));
+
+    await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(NEXT));
+    const stored = await whenPossible(() => cluster.mapOn('n1').entries());
+    expect(keys.filter((key) => !stored.has(key))).toEqual([]);
+    await expect(cluster.start('n1', earlier)).rejects.toMatchObject({ name: 'OutdatedStorageError' });
+  });
+
+  it('the delay continues after a restart, and starts anew after a rollback', async () => {
+    const cluster = await MixedMembers.prepare(kind);
+    const delayStartAfter = async (...libraries: Library[]): Promise<number> => {
+      for (const library of libraries) await cluster.start('n1', library);
+      return JSON.parse(readFileSync(join(cluster.directoryOf('n1'), 'version.json'), 'utf8')).clusterSinceMs;
+    };
+
+    const firstMs = await delayStartAfter(earlier, next);
+
+    expect(firstMs).toBeGreaterThan(0);
+    expect(await delayStartAfter(next)).toBe(firstMs);
+    expect(await delayStartAfter(earlier, next)).toBeGreaterThan(firstMs);
+  });
+});
+
+it('a hold on one server keeps the version through restarts, until an operator raises it', async () => {
+  const cluster = await MixedMembers.prepare('openNode');
+  const withStore = (library: Library) => ({ stateMachine: new library.KeyValueMachine() });
+  /** Restarts n1 with the next release, and sends it the order. */
+  const order = async (order: 'hold' | 'raise') => {
+    const options = withStore(next);
+    const member = (await cluster.start('n1', next, options)) as earlier.RaftNode;
+    const node = next.raftBackend(member, options.stateMachine, 'shop');
+    const server = await next.ApiServer.start({ node, host: '127.0.0.1', port: 0 });
+    onTestFinished(() => server.close(0));
+    await expect.poll(() => ['n2', 'n3'].every((id) => member.isReachable(id as never))).toBe(true);
+    await post(`http://${server.address}/upgrade`, { order });
+  };
+  await Promise.all(NAMES.map((id) => cluster.start(id, earlier, withStore(earlier))));
+  await order('hold');
+
+  // Without the hold, the version would rise as soon as the last member has connected.
+  for (const _ of ['upgrade', 'restart']) await roll(cluster, next, () => withStore(next));
+  expect(versionsOf(cluster)).toEqual(everywhere(FIRST));
+  await order('raise');
+
+  await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(NEXT));
+});

@@ -207,6 +207,7 @@ const customary = new Set([
   'vitest.config.ts',
   'README.md',
   'docs',
+  'CHANGELOG.md',
   'CONTRIBUTING.md',
   'LICENSE',
 ]);

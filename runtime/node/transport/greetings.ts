@@ -95,9 +95,9 @@ export function cardIn(admission: Admission, greeting: Greeting): Card {
 }
 
 /**
- * The access of a peer that has passed the handshake, and has sent no card. One that says that it has no id may
- * be a founder with an empty disk, so it must not lead a member, unless that member's cluster is older than
- * ids.
+ * The access of a peer that has passed the handshake, and has sent no card. One that says that it has no id
+ * may be a founder with an empty disk, so it must not lead a member, unless that member's cluster is older
+ * than ids.
  */
 export function accessOf({ history }: Admission, { standing }: Greeting): Access {
   const mayLead = standing?.history !== null || history === null || descendsFrom(history, NO_ID);

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { viewOf } from '../../../runtime/raft/trace/trace-view.ts';
 import { copyServerState } from '../../../spec/state.ts';
 import type { TraceLine } from '../../../tools/inspect/protocol/inspection.ts';
+import { commandText, isServerCommand } from '../../../tools/inspect/run/entry-text.ts';
 import { ServerReplay } from '../../../tools/inspect/why/replay.ts';
 import { bytesOf, toBase64 } from '../../../tools/trace/base64.ts';
 import { TracedCluster } from '../trace/traced-cluster.ts';
@@ -138,8 +139,8 @@ describe('base64', () => {
     },
   );
 
-  test('decodes invalid text as Buffer does', () => {
-    for (const text of ['a', 'a b\nc=d', '-_-_', 'é$YWJj', 'YQ==YQ=='])
-      expect(bytesOf(text)).toEqual(new Uint8Array(Buffer.from(text, 'base64')));
+  test.each(['a', 'é$YWJj', 'YQ==YQ=='])('rejects %j, for which the inspector still has a label', (text) => {
+    expect(() => bytesOf(text)).toThrow('is not valid Base64');
+    expect([commandText(text), isServerCommand(text)]).toEqual(['command', false]);
   });
 });

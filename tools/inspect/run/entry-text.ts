@@ -26,7 +26,7 @@ export function commandText(base64: string | null): string {
   if (base64 === null) return '?';
   const known = texts.get(base64);
   if (known !== undefined) return known;
-  const text = textOfCommand(bytesOf(base64));
+  const text = textOfCommand(bytesOrNone(base64));
   const short = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text;
   if (texts.size >= MAX_TEXTS) texts.clear();
   texts.set(base64, short === '' ? 'command' : short);
@@ -36,9 +36,18 @@ export function commandText(base64: string | null): string {
 /** True if a server, not a client, issued the command. */
 export function isServerCommand(base64: string): boolean {
   // The kind of a command and its first key are at its beginning.
-  const head = bytesOf(base64.slice(0, 96));
+  const head = bytesOrNone(base64.slice(0, 96));
   if (hasPrefix(head)) return isForStore(head) && printable(head).includes('clients/addresses/');
   return head[0] === ANNOUNCE || head[0] === TAKE_EXPIRY_TOKEN;
+}
+
+/** A damaged command must not keep the rest of the trace from being shown. */
+function bytesOrNone(base64: string): Uint8Array {
+  try {
+    return bytesOf(base64);
+  } catch {
+    return new Uint8Array();
+  }
 }
 
 /** Describes the membership change: '+n4', '-n1', 'n4: voter'. */

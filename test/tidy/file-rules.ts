@@ -37,7 +37,7 @@ const purity: FileRule = ({ path, text }) => {
 const outsideEnvironment = new RegExp(
   `^runtime/(actors/environment|node/(${[
     'system/(system-.*|windows|open-files|large-files|space-limits|file-system|disk-syncs|lock/.*)',
-    'text-files/(read-text-.*|packed-files)',
+    'text-files/read-text-file',
     '(tls|thread|trace|metrics)/.*|testing/running-clock|transport/host-lookup',
     'storage/(read-directory|shared-log/read-group|value-files)',
     'backup/(save-tables|replay-replica)',

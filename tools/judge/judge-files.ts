@@ -1,6 +1,5 @@
 /** The command `judge`: judges recorded histories, and prints the verdicts. */
-import { NotUtf8Error, TextTooLongError } from '../../runtime/node/text-files/decode-text.ts';
-import { PackedFileError } from '../../runtime/node/text-files/packed-files.ts';
+import { NotTextError } from '../../runtime/node/text-files/decode-text.ts';
 import { readTextFile } from '../../runtime/node/text-files/read-text-file.ts';
 import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/terminal/verdict-output.ts';
 import type { History } from './formats/history-file.ts';
@@ -54,10 +53,10 @@ function judgeFile(path: string, limits: Limits, reading: ReadingOptions, output
 function problemOf(error: unknown): string {
   if (error instanceof MalformedHistory)
     return `${error.line === 0 ? '' : `:${error.line}`}: malformed: ${error.message}`;
-  if (error instanceof NotUtf8Error) return `:${error.line}: ${error.message}.`;
-  if (error instanceof PackedFileError) return `: cannot be judged: ${error.message}.`;
-  if (error instanceof TextTooLongError) return `: ${error.message} by keys: each key can be judged alone.`;
+  if (error instanceof NotTextError) return `: cannot be judged: ${error.message}.`;
   if (!(error instanceof Error && 'code' in error)) throw error;
+  if (/^ERR_.*_TOO_(LONG|LARGE)$/.test(String(error.code)))
+    return ': cannot be judged: it has more than 512 MB of text. Split it by keys: each key can be judged alone.';
   return `: cannot be read (${error.message}). Give the path of a history.`;
 }
 

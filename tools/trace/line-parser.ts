@@ -3,15 +3,8 @@
  * the tail of a trace was copied. Browsers use this too, so it reads no files.
  */
 
+import type { TextLine } from '../../runtime/node/text-files/decode-text.ts';
 import { MalformedTrace } from './malformed.ts';
-
-interface TextLine {
-  /** Counted from 1. */
-  readonly number: number;
-  readonly text: string;
-  /** Set if the line is not valid text. */
-  readonly problem: Error | null;
-}
 
 export interface ParsedLine {
   readonly number: number;

@@ -1,6 +1,6 @@
 /** Reads a trace line by line, so that files of any size fit in memory. */
 
-import { readTextLines } from '../../runtime/node/text-files/read-text-lines.ts';
+import { readTextLines } from '../../runtime/node/text-files/read-text-file.ts';
 import { LineParser, type ParsedLine } from './line-parser.ts';
 
 export interface ReadLine extends ParsedLine {
@@ -8,7 +8,7 @@ export interface ReadLine extends ParsedLine {
   readonly bytes: number;
 }
 
-/** Skips blank lines. Throws MalformedTrace, NotUtf8Error and the errors of the file system. */
+/** Skips blank lines. Throws MalformedTrace, NotTextError and the errors of the file system. */
 export async function* readLines(path: string): AsyncGenerator<ReadLine> {
   const parser = new LineParser();
   let bytes = 0;

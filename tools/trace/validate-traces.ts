@@ -1,8 +1,7 @@
 /** The command `validate-trace`: validates the traces of one cluster, and prints the verdicts. */
 
 import { statSync } from 'node:fs';
-import { NotUtf8Error, TextTooLongError } from '../../runtime/node/text-files/decode-text.ts';
-import { PackedFileError } from '../../runtime/node/text-files/packed-files.ts';
+import { NotTextError } from '../../runtime/node/text-files/decode-text.ts';
 import { progressPrinter, type VerdictOutput, withEscapes } from '../lib/terminal/verdict-output.ts';
 import { ClusterCheck } from './cluster-check.ts';
 import { IllegalTrace, MalformedTrace } from './malformed.ts';
@@ -72,9 +71,7 @@ function printProblem(thrown: unknown, path: string, line: number, output: Verdi
 function problemOf(thrown: unknown, line: number): string {
   if (thrown instanceof IllegalTrace) return `:${line}: illegal: ${thrown.message}`;
   if (thrown instanceof MalformedTrace) return `:${thrown.line ?? line}: cannot be judged: ${thrown.message}`;
-  if (thrown instanceof NotUtf8Error) return `:${thrown.line}: ${thrown.message}.`;
-  if (thrown instanceof PackedFileError || thrown instanceof TextTooLongError)
-    return `: cannot be judged: ${thrown.message}.`;
+  if (thrown instanceof NotTextError) return `: cannot be judged: ${thrown.message}.`;
   if (thrown instanceof RangeError)
     return `:${line}: cannot be judged: the line is too long, or nested too deeply (${thrown.message}).`;
   if (!(thrown instanceof Error && 'syscall' in thrown)) throw thrown;

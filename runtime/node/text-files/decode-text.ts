@@ -1,32 +1,15 @@
-/** Decodes hand-written text files, such as configuration files. */
+/** Decodes UTF-8, and UTF-16 with a byte-order mark. Browsers use this too, so it reads no files. */
 
 import { RaftError } from '../../base/errors.ts';
-import { isError } from '../../base/value-kinds.ts';
 
-/** The bytes do not match the encoding that the file declares. The encoding is never guessed. */
-export class NotUtf8Error extends RaftError {
-  override readonly name = 'NotUtf8Error';
-  /** Counted from 1. */
-  readonly line: number;
-
-  constructor(line: number, actual: string) {
-    super(`not UTF-8: line ${line} has ${actual}. Save the file as UTF-8`);
-    this.line = line;
-  }
+/** The content of a file is not text. The message says why and what to do, but does not name the file. */
+export class NotTextError extends RaftError {
+  override readonly name = 'NotTextError';
 }
 
-/** The content exceeds the maximum length of a JavaScript string. */
-export class TextTooLongError extends RaftError {
-  override readonly name = 'TextTooLongError';
+export const isGzip = ([first, second]: Uint8Array): boolean => first === 0x1f && second === 0x8b;
 
-  /** @param bytes Null if the file is compressed and decompression was aborted. */
-  constructor(bytes: number | null, cause?: unknown) {
-    const size = bytes === null ? 'more than 512 MB' : `${Math.round(bytes / 1e6)} MB`;
-    super(`the text has ${size}, and at most 512 MB can be read at once. Split it`, { cause });
-  }
-}
-
-export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
+type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /** Returns the encoding that the byte-order mark of a file declares, and the length of the mark. */
 export function encodingOf([first, second, third]: Uint8Array): readonly [TextEncoding, markBytes: number] {
@@ -35,61 +18,71 @@ export function encodingOf([first, second, third]: Uint8Array): readonly [TextEn
   return ['utf-8', first === 0xef && second === 0xbb && third === 0xbf ? 3 : 0];
 }
 
-const LINE_FEED = 0x0a;
-
-/**
- * Decodes UTF-8 with or without a byte-order mark, and UTF-16 with one. Normalizes line endings to LF. Throws
- * NotUtf8Error for other encodings and binary data, and TextTooLongError.
- */
-export function decodeText(bytes: Uint8Array): string {
-  const [encoding, markBytes] = encodingOf(bytes);
-  return decodeAs(encoding, bytes.subarray(markBytes), 1);
-}
-
-/** Decodes a chunk of a file, without a byte-order mark. `firstLine` is the number of its first line. */
+/** Normalizes line endings to LF. `firstLine` is the number of the first line. Throws NotTextError. */
 export function decodeAs(encoding: TextEncoding, bytes: Uint8Array, firstLine: number): string {
-  try {
-    const text = decoderOf(encoding).decode(bytes);
-    // Searching the string is much faster than searching the bytes.
-    if (encoding === 'utf-8' && text.includes('\0')) throw new TypeError('zero byte');
-    return text.includes('\r') ? text.replace(/\r\n?/g, '\n') : text;
-  } catch (cause) {
-    const zeroAt = encoding === 'utf-8' ? bytes.indexOf(0) : -1;
-    if (zeroAt >= 0) throw new NotUtf8Error(firstLine + lineFeedsBefore(bytes, zeroAt), 'a zero byte');
-    if (!isError(cause) || cause.name !== 'TypeError') throw new TextTooLongError(bytes.length, cause);
-    if (encoding !== 'utf-8') {
-      throw new NotUtf8Error(firstLine, `a byte-order mark of ${encoding}, and damaged text`);
-    }
-    const at = firstInvalidByte(bytes);
-    const value = (bytes[at] ?? 0).toString(16).toUpperCase().padStart(2, '0');
-    const line = firstLine + lineFeedsBefore(bytes, at);
-    throw Object.assign(new NotUtf8Error(line, `the byte 0x${value}`), { cause });
-  }
+  const text = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
+  const isValid = accepts(new TextDecoder(encoding, { fatal: true }), bytes, false);
+  const at = firstNonText(text, isValid);
+  if (at >= 0) throw notText(firstLine - 1 + text.slice(0, at).split('\n').length);
+  return text;
 }
 
-const decoderOf = (encoding: TextEncoding) => new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
+export interface TextLine {
+  /** Counted from 1. */
+  readonly number: number;
+  readonly text: string;
+  /** Set if the line is not valid text; `text` may then contain replacement characters. */
+  readonly problem: NotTextError | null;
+}
 
 /**
- * Returns the offset of the first invalid byte. The strict decoder does not report it, but a lenient one
- * inserts U+FFFD there.
+ * Splits the chunks of a file into lines. An invalid line is marked, not thrown, because a killed process may
+ * leave half a character in a trace that is otherwise valid.
  */
-function firstInvalidByte(bytes: Uint8Array): number {
-  const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
-  let at = 0;
-  let start = 0;
-  for (let found = text.indexOf('\ufffd'); found >= 0; found = text.indexOf('\ufffd', start)) {
-    at += new TextEncoder().encode(text.slice(start, found)).length;
-    const isWritten = bytes[at] === 0xef && bytes[at + 1] === 0xbf && bytes[at + 2] === 0xbd;
-    if (!isWritten) return at;
-    at += 3;
-    start = found + 1;
+export class LineDecoder {
+  readonly #lenient;
+  /** Tells invalid bytes from a U+FFFD that the file really contains. */
+  readonly #strict;
+  #isValid = true;
+  #unfinished = '';
+  #number = 1;
+
+  /** @param start The first bytes of the file. They must also be passed to `take`. */
+  constructor(start: Uint8Array) {
+    const [encoding] = encodingOf(start);
+    this.#lenient = new TextDecoder(encoding);
+    this.#strict = new TextDecoder(encoding, { fatal: true });
   }
-  return at;
+
+  /** Returns the lines that the chunk completes. The last chunk completes the last line. */
+  take(chunk: Uint8Array, isLast = false): readonly TextLine[] {
+    const stream = !isLast;
+    this.#isValid &&= accepts(this.#strict, chunk, stream);
+    const texts = this.#lenient.decode(chunk, { stream }).split('\n');
+    texts[0] = this.#unfinished + texts[0];
+    if (stream) this.#unfinished = texts.pop() ?? '';
+    return texts.map((text) => {
+      const number = this.#number++;
+      const problem = firstNonText(text, this.#isValid) >= 0 ? notText(number) : null;
+      return { number, text: text.endsWith('\r') ? text.slice(0, -1) : text, problem };
+    });
+  }
 }
 
-function lineFeedsBefore(bytes: Uint8Array, offset: number): number {
-  let count = 0;
-  for (let at = bytes.indexOf(LINE_FEED); at >= 0 && at < offset; at = bytes.indexOf(LINE_FEED, at + 1))
-    count += 1;
-  return count;
+function accepts(strict: InstanceType<typeof TextDecoder>, bytes: Uint8Array, stream: boolean): boolean {
+  try {
+    strict.decode(bytes, { stream });
+    return true;
+  } catch {
+    return false;
+  }
 }
+
+/** A NUL is valid UTF-8, but marks binary data, or UTF-16 without a byte-order mark. */
+const firstNonText = (text: string, isValid: boolean) =>
+  isValid ? text.indexOf('\0') : text.replaceAll('\ufffd', '\0').indexOf('\0');
+
+const notText = (line: number) =>
+  new NotTextError(
+    `line ${line} is not UTF-8 text. Save the file as UTF-8, or unpack it if it is an archive, such as zip or tar`,
+  );

@@ -121,7 +121,7 @@ describe('the file', () => {
 
   it('is rejected with the number of the line that is not UTF-8', () => {
     expect(() => settingsIn(Buffer.from('name: n1\ndata-dir: Zürich\n', 'latin1'))).toThrow(
-      /Cannot read the configuration file .*: not UTF-8: line 2 has the byte 0xFC/,
+      /Cannot read the configuration file .*: line 2 is not UTF-8 text/,
     );
   });
 });

@@ -187,27 +187,28 @@ describe('merged trace files', () => {
     await expect(reading).rejects.toThrow(`Cannot read n2.ndjson:${position}: the line is not JSON.`);
   });
 
-  it('of different times are shown with a warning', async () => {
+  it.each([
+    ['UTF-8', (text: string) => text],
+    ['UTF-16', (text: string) => new Uint8Array(Buffer.from(`\ufeff${text}`, 'utf16le'))],
+  ])('of different times, in %s, are shown with a warning', async (_, encode) => {
     const later = withClockAhead(other, 1e6);
 
-    const { merged } = await read(file('n2.ndjson', recorded.n2 ?? ''), file('n8.ndjson', later.join('\n')));
+    const { merged } = await read(
+      file('n2.ndjson', encode(recorded.n2 ?? '')),
+      file('n8.ndjson', later.join('\n')),
+    );
 
     expect(merged.warning).toContain('n2.ndjson ends before n8.ndjson begins.');
   });
 
   it.each([
     ['an empty file', '', 'it is empty. Record the run again'],
-    ['a blank file', '\n\n', 'it has no lines. Record the run again'],
-    ['a packed file', new Uint8Array([0x28, 0xb5, 0x2f, 0xfd]), 'Unpack it with `unzstd`'],
+    ['a blank file', '\n\n', 'it is empty. Record the run again'],
+    ['a packed file', new Uint8Array([0x28, 0xb5, 0x2f, 0xfd]), 'unpack it if it is an archive'],
     [
       'a part of a packed file',
       new Uint8Array(gzipSync(recorded.n1 ?? '')).subarray(0, 500),
       'its gzip data is incomplete or corrupt. Copy it again',
-    ],
-    [
-      'a file that was packed twice',
-      new Uint8Array(gzipSync(gzipSync(recorded.n1 ?? ''))),
-      'it is packed with gzip twice. Unpack it with `gunzip`',
     ],
     ['a binary file', new Uint8Array([0x89, 0x50, 0, 0xff]), 'not UTF-8'],
     ['another text', 'Notes\n', 'the line is not JSON. Open a file written by `raftchart serve --trace`'],

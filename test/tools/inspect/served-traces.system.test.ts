@@ -98,9 +98,9 @@ describe('the check of trace files', () => {
     ['package.json', 'its line 1 is not a trace line.'],
     ['other.ndjson', 'its line 1 is not a trace line.'],
     ['incomplete.ndjson', 'its line 1 is not a trace line.'],
-    ['picture.png', 'its line 1 is not a trace line.'],
+    ['picture.png', 'line 1 is not UTF-8 text.'],
     ['newer.ndjson', 'it has version 99 of the format'],
-    ['part.ndjson.gz', 'it is packed with gzip, and incomplete. Copy it again.'],
+    ['part.ndjson.gz', 'its gzip data is incomplete or corrupt. Copy it again.'],
   ])('refuses %s: %s', async (name, reason) => {
     const folder = folderWith({
       'folder/n1.ndjson': server,

@@ -176,7 +176,7 @@ describe('the command', () => {
     [1, [legal, cut, illegal], {}, /has no legal position:\n.*b: \{"op":"get","key":"x"\}/],
     [2, [legal, cut], {}, /cut\.ndjson:3: malformed: the line is not JSON\. Remove the line/],
     [0, [utf16], {}, /utf16\.log: ok \(cas-register; 1 operations/],
-    [2, [latin], {}, /latin\.ndjson:3: not UTF-8: line 3 has the byte 0xFC\. Save the file as UTF-8\./],
+    [2, [latin], {}, /latin\.ndjson: cannot be judged: line 3 is not UTF-8 text\. Save the file as/],
     [2, [join(folder, 'none')], {}, /cannot be read/],
     [2, [legal], { steps: 0 }, /undecided: out of steps; .* Judge again/],
     [0, [mixed], {}, /: ok \(.*\): 1 succeeded, 1 failed, 2 unknown$/],

@@ -2,7 +2,6 @@
 
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { NotUtf8Error } from '../../../runtime/node/text-files/decode-text.ts';
 import type { ParsedLine } from '../../trace/line-parser.ts';
 import { MalformedTrace } from '../../trace/malformed.ts';
 import { readLines } from '../../trace/read-lines.ts';
@@ -53,7 +52,7 @@ async function firstLineOf(path: string): Promise<Pick<ParsedLine, 'number' | 'v
     for await (const line of readLines(path)) if (line.value !== null) return line;
     return null;
   } catch (cause) {
-    if (!(cause instanceof MalformedTrace || cause instanceof NotUtf8Error)) throw cause;
+    if (!(cause instanceof MalformedTrace)) throw cause;
     return { number: cause.line ?? 1, value: null };
   }
 }

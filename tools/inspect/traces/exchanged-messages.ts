@@ -1,10 +1,10 @@
 /** Matches messages across trace files: the send in one file with the arrival in another. */
 
+import { LineDecoder } from '../../../runtime/node/text-files/decode-text.ts';
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import { getOrInsert } from '../../lib/cache.ts';
 import { type FastestMs, isLinked, linkOf } from './clock-differences.ts';
 import { StepLines } from './step-lines.ts';
-import { TextChunks } from './text-chunks.ts';
 
 export interface ServerFile {
   readonly server: string;
@@ -22,9 +22,7 @@ const MAX_CHUNKS = 256;
 export function fastestMessages(files: readonly ServerFile[]): FastestMs {
   const servers = [...new Set(files.map(({ server }) => server))];
   const exchanges = new Exchanges();
-  let scans = files.map(({ server, bytes }) =>
-    scanChunks(server, new TextChunks(bytes, CHUNK_BYTES), exchanges),
-  );
+  let scans = files.map((file) => scanChunks(file, exchanges));
   let fastest: FastestMs = new Map();
   // Checks after 1, 2, 4, … chunks, because matching the messages costs as much as reading a chunk.
   for (let read = 0, next = 1; read < MAX_CHUNKS && !isLinked(servers, fastest); next *= 2) {
@@ -36,7 +34,8 @@ export function fastestMessages(files: readonly ServerFile[]): FastestMs {
 }
 
 /** Records the messages of one more chunk each time it is resumed. */
-function* scanChunks(server: string, chunks: TextChunks, exchanges: Exchanges): Generator<void> {
+function* scanChunks({ server, bytes }: ServerFile, exchanges: Exchanges): Generator<void> {
+  const decoder = new LineDecoder(bytes);
   const lines = new StepLines();
   const take = (text: string) => {
     const line = lines.parse(text) as StepLine;
@@ -45,8 +44,10 @@ function* scanChunks(server: string, chunks: TextChunks, exchanges: Exchanges): 
     for (const { to, message } of sent) exchanges.send(linkOf(server, to), message.key, line.time);
   };
   try {
-    for (let chunk = chunks.next(1); chunk !== null; chunk = chunks.next(1)) {
-      for (const line of chunk.split('\n')) if (line.startsWith('{"kind":"step"')) take(line);
+    for (let from = 0; from < bytes.length; from += CHUNK_BYTES) {
+      const to = from + CHUNK_BYTES;
+      for (const { text } of decoder.take(bytes.subarray(from, to), to >= bytes.length))
+        if (text.startsWith('{"kind":"step"')) take(text);
       yield;
     }
   } catch {

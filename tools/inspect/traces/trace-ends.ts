@@ -1,5 +1,6 @@
 /** Infers from the ends of trace files which servers stopped while others kept running. */
 
+import { encodingOf } from '../../../runtime/node/text-files/decode-text.ts';
 import type { ClusterNote } from '../protocol/inspection.ts';
 import type { TraceReader } from './trace-reader.ts';
 
@@ -15,7 +16,8 @@ export const endTimeMs = (bytes: Uint8Array): number => lastTimeMs(bytes, '');
 
 /** The time of the last complete line that contains `text`, or -Infinity if there is none near the end. */
 function lastTimeMs(bytes: Uint8Array, text: string): number {
-  const lines = new TextDecoder().decode(bytes.subarray(-TAIL_BYTES)).trimEnd().split('\n');
+  const [encoding] = encodingOf(bytes);
+  const lines = new TextDecoder(encoding).decode(bytes.subarray(-TAIL_BYTES)).trimEnd().split('\n');
   for (let line = lines.pop(); line !== undefined; line = lines.pop()) {
     const timeMs = line.includes(text) ? timeIn(line) : null;
     if (timeMs !== null) return timeMs;

@@ -11,7 +11,7 @@ export function cut(line: string, width: number): string {
   return widthOf(line) <= width ? line : `${beginningOf(line, Math.max(width - 1, 0))}…`;
 }
 
-/** The longest prefix that fits into `width` columns. */
+/** The longest prefix that fits. The `index` of the library is too large after box-drawing characters. */
 export function beginningOf(text: string, width: number): string {
   // The next character is checked, too, because it may be an accent that belongs to the last one.
   if (isNarrow(text.slice(0, width + 1))) return text.slice(0, width);

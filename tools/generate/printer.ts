@@ -1,7 +1,7 @@
 /** Prints a file. Using a symbol also imports it, so emitters need no list of imports. */
 
 import { posix } from 'node:path';
-import { wrapWords } from './wrap-words.ts';
+import { wrapAnsi } from 'fast-wrap-ansi';
 
 /** A symbol of another file. */
 export interface Importable {
@@ -123,7 +123,7 @@ function bySpecifier(one: string, other: string): number {
 
 /** Wraps a paragraph into lines that fit the line width when prefixed with ` * `. */
 export function fold(paragraph: string, width = 105): readonly string[] {
-  return wrapWords(paragraph.replaceAll('*/', '* /').split(/\s+/), width);
+  return wrapAnsi(paragraph.replaceAll('*/', '* /').replaceAll(/\s+/g, ' '), width).split('\n');
 }
 
 /**

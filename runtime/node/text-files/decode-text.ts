@@ -11,19 +11,19 @@ export const isGzip = ([first, second]: Uint8Array): boolean => first === 0x1f &
 
 type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-/** Returns the encoding that the byte-order mark of a file declares, and the length of the mark. */
-export function encodingOf([first, second, third]: Uint8Array): readonly [TextEncoding, markBytes: number] {
-  if (first === 0xff && second === 0xfe) return ['utf-16le', 2];
-  if (first === 0xfe && second === 0xff) return ['utf-16be', 2];
-  return ['utf-8', first === 0xef && second === 0xbb && third === 0xbf ? 3 : 0];
+/** The encoding that the byte-order mark of a file declares. */
+export function encodingOf([first, second]: Uint8Array): TextEncoding {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-/** Normalizes line endings to LF. `firstLine` is the number of the first line. Throws NotTextError. */
-export function decodeAs(encoding: TextEncoding, bytes: Uint8Array, firstLine: number): string {
+/** Decodes a whole file, and normalizes line endings to LF. Throws NotTextError. */
+export function decodeText(bytes: Uint8Array): string {
+  const encoding = encodingOf(bytes);
   const text = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
   const isValid = accepts(new TextDecoder(encoding, { fatal: true }), bytes, false);
   const at = firstNonText(text, isValid);
-  if (at >= 0) throw notText(firstLine - 1 + text.slice(0, at).split('\n').length);
+  if (at >= 0) throw notText(text.slice(0, at).split('\n').length);
   return text;
 }
 
@@ -49,7 +49,7 @@ export class LineDecoder {
 
   /** @param start The first bytes of the file. They must also be passed to `take`. */
   constructor(start: Uint8Array) {
-    const [encoding] = encodingOf(start);
+    const encoding = encodingOf(start);
     this.#lenient = new TextDecoder(encoding);
     this.#strict = new TextDecoder(encoding, { fatal: true });
   }

@@ -5,7 +5,7 @@ import { createReadStream, readFileSync } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { codeOf } from '../../base/value-kinds.ts';
-import { decodeAs, encodingOf, isGzip, LineDecoder, NotTextError, type TextLine } from './decode-text.ts';
+import { decodeText, isGzip, LineDecoder, NotTextError, type TextLine } from './decode-text.ts';
 
 const CHUNK_BYTES = 1_048_576;
 
@@ -13,8 +13,7 @@ const CHUNK_BYTES = 1_048_576;
 export function readTextFile(path: string): string {
   try {
     const file = readFileSync(path);
-    const bytes = isGzip(file) ? gunzipSync(file) : file;
-    return decodeAs(encodingOf(bytes)[0], bytes, 1);
+    return decodeText(isGzip(file) ? gunzipSync(file) : file);
   } catch (cause) {
     throw explained(cause);
   }

@@ -6,7 +6,7 @@ import { defined } from '../../base/assert.ts';
 import { InvalidOptionsError } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { isShortage } from '../../raft/storage/storage-errors.ts';
-import { decodeAs, encodingOf } from '../text-files/decode-text.ts';
+import { decodeText, encodingOf } from '../text-files/decode-text.ts';
 import { asPem } from './certificate.ts';
 import { isCurrent } from './certificate-chain.ts';
 import { type RevocationList, revocationListsIn } from './revocation-list.ts';
@@ -228,8 +228,7 @@ const BYTE_ORDER_MARK = Buffer.from('\ufeff').toString('latin1');
 
 /** PEM is ASCII, but surrounding text may have any encoding, and concatenated files may have several BOMs. */
 function textOf(bytes: Buffer): string {
-  const [encoding, markBytes] = encodingOf(bytes);
-  if (encoding !== 'utf-8') return decodeAs(encoding, bytes.subarray(markBytes), 1);
+  if (encodingOf(bytes) !== 'utf-8') return decodeText(bytes);
   return bytes.toString('latin1').replaceAll(BYTE_ORDER_MARK, '').replace(/\r\n?/g, '\n');
 }
 

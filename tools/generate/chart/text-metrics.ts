@@ -1,6 +1,6 @@
 /** Computes the size of labels. There is no browser to measure them, so the font is monospaced. */
 
-import { wrapWords } from '../wrap-words.ts';
+import { wrapAnsi } from 'fast-wrap-ansi';
 import type { ArrowLine, Box, BranchNumbers, Effect } from './read-drawing.ts';
 
 /** The width of one character at a font size of 11.5 px. Nearly every monospaced font is 0.6 em wide. */
@@ -100,5 +100,5 @@ function fold(text: string, width: number): readonly string[] {
   if (text.length <= width) return [text];
   const guard = text.indexOf('[');
   if (guard > 0) return [...fold(text.slice(0, guard - 1), width), ...fold(text.slice(guard), width)];
-  return wrapWords(text.split(' '), width);
+  return wrapAnsi(text, width).split('\n');
 }

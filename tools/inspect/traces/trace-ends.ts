@@ -16,7 +16,7 @@ export const endTimeMs = (bytes: Uint8Array): number => lastTimeMs(bytes, '');
 
 /** The time of the last complete line that contains `text`, or -Infinity if there is none near the end. */
 function lastTimeMs(bytes: Uint8Array, text: string): number {
-  const [encoding] = encodingOf(bytes);
+  const encoding = encodingOf(bytes);
   const lines = new TextDecoder(encoding).decode(bytes.subarray(-TAIL_BYTES)).trimEnd().split('\n');
   for (let line = lines.pop(); line !== undefined; line = lines.pop()) {
     const timeMs = line.includes(text) ? timeIn(line) : null;

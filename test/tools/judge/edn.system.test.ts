@@ -84,6 +84,7 @@ describe('the reader of EDN', () => {
     ['{:a}', 0, 'a key without a value'],
     [' "ab', 1, 'not closed'],
     ['"\\q"', 0, 'escape'],
+    ['\\constructor', 0, 'character'],
     ['1a', 0, '"1a" is not a number'],
     ['1/0', 0, 'not a number'],
     ['#_', 0, '#_ is not followed by a value'],

@@ -104,7 +104,8 @@ export function characterText(token: string): string | undefined {
   const isCode = /^u[0-9a-fA-F]{4}$/.test(token);
   const isOctal = /^o[0-3]?[0-7]{1,2}$/.test(token);
   const code = isCode || isOctal ? Number.parseInt(token.slice(1), isCode ? 16 : 8) : undefined;
-  const character = names[token] ?? (code === undefined ? token : String.fromCharCode(code));
+  const named = Object.hasOwn(names, token) ? names[token] : undefined;
+  const character = named ?? (code === undefined ? token : String.fromCharCode(code));
   if ([...character].length !== 1) return undefined;
   const name = Object.keys(names).find((known) => names[known] === character);
   return `\\${name ?? character}`;

@@ -78,9 +78,10 @@ function nameOf(name: string): Buffer {
   return der(SEQUENCE, der(0x31, attribute));
 }
 
-/** Encodes a UTCTime, such as 260131120000Z for 2026-01-31T12:00:00Z. The format is valid until 2049. */
+/** Encodes a UTCTime, such as 260131120000Z for 2026-01-31T12:00:00Z, or from 2050 on a GeneralizedTime. */
 function time(date: Date): Buffer {
   const digits = date.toISOString().replace(/\D/g, '');
+  if (date.getUTCFullYear() >= 2050) return der(0x18, Buffer.from(`${digits.slice(0, 14)}Z`));
   return der(0x17, Buffer.from(`${digits.slice(2, 14)}Z`));
 }
 

@@ -24,11 +24,13 @@ interface DerValue {
   readonly content: Buffer;
 }
 
-/** `file` has one list in DER, or any number in PEM. Throws if it has anything else. */
+/** `file` has one or more lists, all in DER or all in PEM. Throws if it has anything else. */
 export function revocationListsIn(file: Buffer): readonly RevocationList[] {
   const blocks = [...file.toString('latin1').matchAll(/-----BEGIN X509 CRL-----([^-]+)-----END/g)];
-  const lists = blocks.length === 0 ? [file] : blocks.map(([, text = '']) => Buffer.from(text, 'base64'));
-  return lists.map(listIn);
+  const parts = blocks.length === 0 ? [file] : blocks.map(([, text = '']) => Buffer.from(text, 'base64'));
+  const lists = parts.flatMap(valuesIn).map(listIn);
+  if (lists.length < parts.length) throw notAList();
+  return lists;
 }
 
 /** `certificate` is in DER. */
@@ -65,8 +67,8 @@ export function extensionsIn(certificate: Buffer): Extension[] {
 export const signatureAlgorithmOf = (certificate: Buffer) =>
   fieldsOf(valuesIn(certificate)[0])[1]?.content.toString('hex') ?? '';
 
-function listIn(der: Buffer): RevocationList {
-  const fields = signedFieldsIn(der);
+function listIn(list: DerValue): RevocationList {
+  const fields = fieldsOf(fieldsOf(list)[0]);
   // The entries, if any, follow the dates. In a certificate, which looks similar, the dates are nested.
   const lastDate = fields.findLastIndex(({ tag }) => TIMES.includes(tag));
   if (lastDate < 0) throw notAList();

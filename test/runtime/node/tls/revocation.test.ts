@@ -84,6 +84,14 @@ it('an indirect list revokes the certificates of another issuer', async () => {
   expect(await servesAnn(address)).toBe(false);
 });
 
+it('every list counts in a file of concatenated DER lists', async () => {
+  const lists = [revocationList(nameOf(root.name), []), revocationList(nameOf(middle.name), [ann])];
+
+  const { address } = await serverWith(Buffer.concat(lists));
+
+  expect(await servesAnn(address)).toBe(false);
+});
+
 it('a certificate stays revoked while the file ends inside its list', async () => {
   const pem = (list: Buffer) =>
     `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;

@@ -81,6 +81,12 @@ describe('warnings about rejected clients', () => {
   });
 });
 
+it.each([2049, 2050])('a generated certificate can be valid until %i', (year) => {
+  const { cert } = issueCertificate({ name: 'n', hosts: [], notAfter: new Date(Date.UTC(year, 5)) });
+
+  expect(new X509Certificate(cert).validTo).toContain(`${year} GMT`);
+});
+
 it('a generated certificate uses minimal DER lengths, because Go rejects any others', () => {
   const names = ['n', 'n'.repeat(60), 'n'.repeat(200)];
 

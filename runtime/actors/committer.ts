@@ -255,8 +255,3 @@ export class Committer {
     this.#cache.set(address, record);
   }
 }
-
-/** While raftchart is being upgraded, a member may lack a command of this release. */
-export function unlessUnsupported(error: Error): undefined {
-  if (error.name !== 'UnsupportedVersionError' && error.name !== 'CommandRefusedError') throw error;
-}

@@ -31,6 +31,7 @@ import {
   discardTasks,
   finish,
   type Lease,
+  OUTBOX_CHECK_MS,
   release,
   renew,
   resume,
@@ -125,7 +126,7 @@ function addTasks(state: State, change: Change, timerDueMs: number | undefined, 
     const before = previous === '' ? undefined : state.tasks.get(taskKey(address, previous));
     if (before !== undefined) {
       state.tasks.set(taskKey(address, previous), { ...before, next: id });
-      Object.assign(task, { previous, dueMs: NEVER });
+      Object.assign(task, { previous, dueMs: nowMs + OUTBOX_CHECK_MS });
       waiting.push(id);
     } else if (claim !== undefined && index < claim.count)
       Object.assign(task, { owner: claim.owner, dueMs: nowMs + claim.leaseMs });

@@ -27,6 +27,11 @@ export type ClaimedTask = Pick<Task, 'work' | 'misfits' | 'crashes' | 'cursor'> 
   readonly isCurrent?: boolean;
 };
 
+/**
+ * Actions that wait for earlier ones are made due when those end. They also fall due after this time, which
+ * must not change: old logs have calls of these commands, and their replay must write the same values.
+ */
+export const OUTBOX_CHECK_MS = 60_000;
 /** How many entries of the queue a claim looks at, if it cannot simply take the first. */
 const SCANNED_TASKS = 200;
 
@@ -88,8 +93,7 @@ export function claim(state: State, request: Claim, { nowMs }: CallContext): Cla
   return page(choose(state, request, nowMs), (key) => workOf(state, key)).flatMap(({ key }, index, all) => {
     const task = tasksFor(state, key).get(key) as Task;
     if (task.previous !== undefined && state.tasks.has(taskKey(addressIn(key), task.previous))) {
-      // `finish` makes it due when the earlier actions end.
-      putTask(state, key, { ...task, dueMs: NEVER }, nowMs);
+      putTask(state, key, { ...task, dueMs: nowMs + OUTBOX_CHECK_MS }, nowMs);
       return [];
     }
     const hasCrashed = task.owner !== undefined && task.owner !== owner;

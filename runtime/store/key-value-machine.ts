@@ -214,8 +214,7 @@ export class KeyValueMachine implements StateMachine {
 
   /**
    * Takes a snapshot in which the random `secret` replaces the token signing key, so that a reader of the
-   * backup cannot forge auth tokens. The key is not simply omitted, because older binaries would restore the
-   * backup and sign with an empty key.
+   * backup cannot forge auth tokens.
    */
   backup(secret: Uint8Array): SnapshotSource {
     const { auth } = this.#state;

@@ -160,7 +160,7 @@ describe('a flag', () => {
     expect(optionsIn('--pre-vote', '--strict-reconfig-check=false', '--force-new-cluster')).toEqual({
       preVote: 'true',
       strictReconfigCheck: 'false',
-      forceNewCluster: 'true',
+      forceNewCluster: 'yes',
     });
   });
 

@@ -1,4 +1,4 @@
-/** The machine of format-10.tgz. It appends each command to a list, which it saves in one file of JSON. */
+/** The machine of the released folder `on-disk`. It appends each command to a list, saved as JSON. */
 
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

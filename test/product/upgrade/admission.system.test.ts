@@ -1,23 +1,15 @@
-/** Released clusters, without and with cards, are upgraded, grown and rolled back while a client writes. */
+/** Clusters of the previous release are upgraded, grown and rolled back while a client writes. */
 
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import * as current from '../../../runtime/entry-points/node.ts';
-import {
-  buildReleasedProgram,
-  bundleProgram,
-  NODE_ENTRY_POINT,
-} from '../../../tools/verification/torture/released-program.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
-import { newDirectory } from '../../setup/new-directory.ts';
 import { LibraryCluster } from '../backup/library-cluster.ts';
 import { eventually, pollPause } from '../server/eventually.ts';
 import { keysBelow, putKey } from '../server/gateway-client.ts';
 import { reconfigureUntil } from '../server/opened-nodes.ts';
 import { ProcessCluster } from '../server/process-cluster.ts';
 import { PROGRAM } from '../server/server-process.ts';
-import { sourceWithCards, sourceWithHistories } from './released-source.ts';
-
-type Build = 'released' | 'current';
+import { type Build, loadRelease } from './released-source.ts';
 
 interface Cluster {
   start(id: string, build: Build): Promise<void>;
@@ -32,7 +24,7 @@ interface Cluster {
 }
 
 const FOUNDERS = ['a', 'b', 'c'];
-let released: { readonly library: typeof current; readonly binary: string };
+const released = await loadRelease();
 
 async function ofLibrary(kind: 'openNode' | 'openHost'): Promise<Cluster> {
   const addresses = await LibraryCluster.prepare(...FOUNDERS);
@@ -103,25 +95,11 @@ async function ofServers(): Promise<Cluster> {
   };
 }
 
-describe.each([
-  ['3375d153', sourceWithHistories],
-  ['8f76b3c7', sourceWithCards],
-])('commit %s', (_, source) => {
-  const directory = newDirectory(afterAll);
-
-  beforeAll(async () => {
-    const library = await import(await buildReleasedProgram(source, directory, NODE_ENTRY_POINT));
-    released = { library, binary: await bundleProgram(directory, 'tools/command-line/main.ts') };
-  });
-
-  it.each([
-    ['nodes', () => ofLibrary('openNode')],
-    ['hosts', () => ofLibrary('openHost')],
-    ['servers', ofServers],
-  ])('its %s are upgraded one by one, get a member, and are rolled back', upgradeAndRollBack);
-});
-
-async function upgradeAndRollBack(_: string, prepare: () => Promise<Cluster>) {
+it.each([
+  ['nodes', () => ofLibrary('openNode')],
+  ['hosts', () => ofLibrary('openHost')],
+  ['servers', ofServers],
+])('released %s are upgraded one by one, get a member, and are rolled back', async (_, prepare) => {
   const cluster = await prepare();
   const running = [...FOUNDERS];
   const acknowledged: (readonly [id: string, key: string])[] = [];
@@ -158,4 +136,4 @@ async function upgradeAndRollBack(_: string, prepare: () => Promise<Cluster>) {
   for (const id of running)
     expect(await cluster.keysAt(id)).toEqual(expect.arrayContaining(acknowledged.map(([, key]) => key)));
   expect(cluster.reports()).not.toMatch(/otherHistory|otherFounders|lostData|NodeStoppedError/);
-}
+});

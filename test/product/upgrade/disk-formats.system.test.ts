@@ -8,7 +8,10 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import { zlibChecksum } from '../../../runtime/node/base/zlib-checksum.ts';
-import { LATEST_CLUSTER_VERSION } from '../../../runtime/node/cluster/cluster-version.ts';
+import {
+  FIRST_CLUSTER_VERSION,
+  LATEST_CLUSTER_VERSION,
+} from '../../../runtime/node/cluster/cluster-version.ts';
 import { FileStorage } from '../../../runtime/node/storage/file-storage.ts';
 import { formatsOf } from '../../../runtime/node/storage/format-version.ts';
 import { DISK_BLOCK_BYTES } from '../../../runtime/node/storage/sectors.ts';
@@ -20,7 +23,6 @@ import { sealedEntryCodec } from '../../../runtime/raft/storage/entry-codec.ts';
 import type { Storage } from '../../../runtime/raft/storage/storage.ts';
 import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import type { AuthChange } from '../../../runtime/store/requests.ts';
-import { buildReleasedProgram } from '../../../tools/verification/torture/released-program.ts';
 import { wholeOf } from '../../runtime/contracts/snapshot-pieces.ts';
 import {
   entries,
@@ -37,7 +39,7 @@ import {
 } from '../../runtime/node/storage/entries.ts';
 import { ask, del, grant, key, put, txn } from '../../runtime/store/kv-driver.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { releasedSource } from './released-source.ts';
+import { loadRelease } from './released-source.ts';
 
 /**
  * Digests of what the releases write in these tests: commit 22528746 up to version 2, and then 3375d153.
@@ -180,21 +182,19 @@ it.each(RELEASED_STORE_SNAPSHOTS)(
   },
 );
 
-it('commit 81d82b8 reads a directory until its cluster version is raised, and then rejects it', async () => {
-  const path = await buildReleasedProgram(
-    releasedSource,
-    newDirectory(),
-    'runtime/node/storage/file-storage.ts',
-  );
-  const released: { readonly FileStorage: typeof FileStorage } = await import(path);
+it('the previous release reads a directory until its cluster version is raised, then rejects it', async () => {
+  const { library: released } = await loadRelease();
   const directory = newDirectory();
   const rolledBack = () => new released.FileStorage(optionsFor(directory));
-  await writeAt(1, directory, writeEverything);
+  await writeAt(FIRST_CLUSTER_VERSION, directory, writeEverything);
   const written = await contentOf(new FileStorage(optionsFor(directory)));
 
   expect(await contentOf(rolledBack()), hint).toEqual(written);
 
-  await writeAt(2, directory, () => undefined);
+  const storage = new FileStorage(optionsFor(directory));
+  await storage.open();
+  storage.raiseClusterVersion(FIRST_CLUSTER_VERSION + 1);
+  await storage.close();
   const before = digestsOf(directory);
   await expect(rolledBack().open()).rejects.toMatchObject({ name: 'OutdatedStorageError' });
   expect(digestsOf(directory)).toEqual(before);

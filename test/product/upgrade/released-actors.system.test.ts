@@ -1,10 +1,8 @@
-/** The actors of earlier releases go on, also beside senders and workers of commit 8f76b3c7. */
+/** The actors of earlier releases go on, also beside senders and workers of the previous one. */
 
-import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   type AnyActorRef,
   type AnyStateMachine,
@@ -13,59 +11,46 @@ import {
   fromPromise,
   sendTo,
 } from 'xstate';
+import { Reference } from '../../../runtime/actors/reference.ts';
 import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
 import { defineMachine, map } from '../../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
-import type { connect } from '../../../runtime/node/clients/connect.ts';
 import { openNode } from '../../../runtime/node/open/open-node.ts';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
-import { buildReleasedProgram } from '../../../tools/verification/torture/released-program.ts';
 import { DAY_MS, startCluster, startWorker } from '../../runtime/actors/opened-actors.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { ARCHIVES, passTimersOf, unpack } from '../../runtime/node/storage/released-data.ts';
 import { peersNamed } from '../../runtime/node/storage/released-peers.ts';
-import { newDirectory } from '../../setup/new-directory.ts';
-import { sourceWithCards } from './released-source.ts';
+import { loadRelease } from './released-source.ts';
 
-const directory = newDirectory((end) => afterAll(() => end()));
-let released: { openActors: typeof openActors; connect: typeof connect };
-
-beforeAll(async () => {
-  const exported = ['actors', 'client'].map((name) => `export * from './runtime/entry-points/${name}.ts';`);
-  writeFileSync(join(directory, 'library.ts'), exported.join('\n'));
-  released = await import(await buildReleasedProgram(sourceWithCards, directory, 'library.ts'));
-});
+const { library: released } = await loadRelease();
 
 /** Opens the three nodes of an archive, and a client of the release. */
-async function openArchive(file: string) {
-  const [unpacked, ids] = [newDirectory(), ['a', 'b', 'c']];
-  const archive = fileURLToPath(new URL(`../../runtime/node/storage/${file}`, import.meta.url));
-  execFileSync('tar', ['-xzf', archive, '-C', unpacked, './nodes', './expected.json']);
+async function openArchive(format: number) {
+  const ids = ['a', 'b', 'c'];
+  const { directory, expected } = unpack<{ nodes: { chart: Parameters<typeof createMachine>[0] } }>(format, [
+    'nodes',
+  ]);
+  passTimersOf(directory);
   const shop = defineMachine({ name: 'shop', state: { stock: map<number>() }, commands: {} });
   const common = { clusterToken: 'released', peers: await peersNamed(ids), machines: [shop, actorStore] };
   const open = async (id: string, options = {}) => {
-    const node = await openNode({ id, dataDir: join(unpacked, 'nodes', id), ...common, ...options });
+    const node = await openNode({ id, dataDir: join(directory, 'nodes', id), ...common, ...options });
     onTestFinished(() => node.stop());
     return node;
   };
   const listen = `127.0.0.1:${await freePortRun(1)}`;
   const [node] = await Promise.all([open('a', { clients: { listen } }), open('b'), open('c')]);
-  const client = released.connect({ endpoints: [listen] });
+  const client = released.client.connect({ endpoints: [listen] });
   onTestFinished(() => client.close({ timeoutMs: 0 }));
-  const { chart } = JSON.parse(readFileSync(join(unpacked, 'expected.json'), 'utf8')).nodes;
-  return { node, client, chart };
+  return { node, client, chart: expected.nodes.chart };
 }
 
-/** In Unix time. The timers and leases of all archives have ended by then. */
-const DUE_MS = Date.UTC(2027, 0, 5);
+/** The first archive with actors, and the latest. */
+const FORMATS = [7, Math.max(...ARCHIVES.map(({ format }) => format))];
 
-const archives = ['format-8.tgz', 'format-9.tgz', 'format-10.tgz'];
-
-it.each(archives)('the actors of %s go on beside a released worker', async (file) => {
-  const { now } = Date;
-  const aheadMs = Math.max(0, DUE_MS - now());
-  const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + aheadMs);
-  onTestFinished(() => clock.mockRestore());
-  const { node, client, chart } = await openArchive(file);
+it.each(FORMATS)('the actors of format %i go on beside a released worker', async (format) => {
+  const { node, client, chart } = await openArchive(format);
   const [oldKeys, newKeys]: [string[], string[]] = [[], []];
   const orderWith = (run: (key: string) => Promise<unknown>): AnyStateMachine =>
     createMachine(chart, { actors: { charge: fromPromise(({ self }) => run(self.sessionId)) } });
@@ -93,6 +78,12 @@ it.each(archives)('the actors of %s go on beside a released worker', async (file
   expect([newKeys.sort(), before.errors, after.errors]).toEqual([oldKeys.sort(), [], []]);
 });
 
+/**
+ * The record of `plan/a` after a step of 0.3.0, which drops the uids of children, and the reference to the
+ * child that an action has got before that step.
+ */
+const CHILD_WITHOUT_UID = join(import.meta.dirname, 'fixtures/child-without-uid.json');
+
 describe('with a child machine,', () => {
   function newChart(id = 'trial') {
     const seen = { notes: 0, mailers: [] as AnyActorRef[] };
@@ -108,16 +99,22 @@ describe('with a child machine,', () => {
     return { seen, plan: createMachine(config as never, { actors: { trial } }) as AnyStateMachine };
   }
 
+  /** A cluster whose actor `plan/a` has this record, and a timer that is due in a day. */
+  async function clusterWith(record: object | null | undefined) {
+    const cluster = await startCluster();
+    const empty = { dueMs: Date.now() + DAY_MS, delayMs: DAY_MS, messages: [], added: [], removed: [] };
+    await openMachine(cluster, actorStore).commands.commit([
+      { address: 'plan/a', ...record, ...empty } as never,
+    ]);
+    return cluster;
+  }
+
   it('both releases give the same steps the same keys, and repeat no action', async () => {
     const origin = await startCluster();
     await openActors(origin, newChart().plan).start('a');
     const { record } = await openMachine(origin, actorStore).queries.load('plan/a');
     const effectsOf = async (openSender: typeof openActors, openWorker: typeof openActors) => {
-      const [cluster, { seen, plan }] = [await startCluster(), newChart()];
-      const empty = { dueMs: Date.now() + DAY_MS, delayMs: DAY_MS, messages: [], added: [], removed: [] };
-      await openMachine(cluster, actorStore).commands.commit([
-        { address: 'plan/a', ...record, ...empty } as never,
-      ]);
+      const [cluster, { seen, plan }] = [await clusterWith(record), newChart()];
       const plans = openSender(cluster, plan);
       for (const type of ['remind', 'remind']) await plans.send('a', { type });
       startWorker(openWorker(cluster, plan));
@@ -130,25 +127,25 @@ describe('with a child machine,', () => {
     expect([expected.notes, new Set(expected.keys).size]).toEqual([6, 4]);
     expect(await effectsOf(openActors, openActors)).toEqual(expected);
     expect(await effectsOf(openActors, released.openActors)).toEqual(expected);
+    expect(await effectsOf(released.openActors, openActors)).toEqual(expected);
   });
 
   it.each(['timer', 'reply'])(
-    'a %s arrives after a step of the release and a change of the id',
+    'a %s reaches a child that 0.3.0 has stored, after a change of its id',
     async (kind) => {
-      const [cluster, { seen, plan }] = [await startCluster(), newChart()];
-      const plans = openActors(cluster, plan);
-      const { worker } = startWorker(plans);
-      await Promise.all([plans.start('a'), plans.send('a', { type: 'remind' })]);
-      await expect.poll(() => seen.mailers.length).toBe(2);
-      await worker.close();
+      const { writtenMs, record, mailer } = JSON.parse(readFileSync(CHILD_WITHOUT_UID, 'utf8'));
+      const { now } = Date;
+      const behindMs = now() - writtenMs;
+      const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() - behindMs);
+      onTestFinished(() => clock.mockRestore());
+      const cluster = await clusterWith(record);
 
-      await released.openActors(cluster, plan).send('a', { type: 'look' });
       const deployed = openActors(cluster, newChart('renamed').plan);
       if (kind === 'timer') await cluster.advance(2 * DAY_MS);
-      else await deployed.send('a', { type: 'look' });
-      const event = kind === 'timer' ? { type: 'look' } : { type: 'reply', to: seen.mailers[0] };
+      else expect((await deployed.send('a', { type: 'look' })).value).toBe('trying');
+      const reply = { type: 'reply', to: new Reference(mailer.address, mailer.path, mailer.uids) };
 
-      expect((await deployed.send('a', event)).value).toBe('paying');
+      expect((await deployed.send('a', kind === 'timer' ? { type: 'look' } : reply)).value).toBe('paying');
     },
   );
 });

@@ -226,7 +226,7 @@ export class AssembledNodes {
     for (const node of this.#nodes.values()) {
       const { commands } = machineOf(node);
       const skus = Array.from({ length: BURST_CALLS }, () => `~${this.#keyCount++}`);
-      await whenPossible(() => Promise.all(skus.map((sku) => commands.add({ sku, count: 1 }))));
+      await Promise.all(skus.map((sku) => whenPossible(() => commands.add({ sku, count: 1 }))));
     }
     for (const node of this.#nodes.values()) {
       expect(await stockOf(node)).toHaveLength(this.#keyCount);

@@ -195,7 +195,7 @@ export class AssembledNodes {
     const peers = new Map(
       this.ids.map((each, at) => [each as NodeId, { host: '127.0.0.1', port: this.#firstPort + at }]),
     );
-    const identity = { clusterId: 'assembled', nodeId: id };
+    const identity = { clusterId: 'assembled', nodeId: id as NodeId };
     const system = { clock: library.systemClock, random: Math.random };
     const codec = sealedEntryCodec(createPeerCodec(zlibChecksum));
     const target = new library.RaftNode({
@@ -207,7 +207,7 @@ export class AssembledNodes {
       transport: new library.TcpTransport({
         ...identity,
         ...system,
-        listen: defined(peers.get(id as NodeId)),
+        listen: defined(peers.get(identity.nodeId)),
         peers,
       }),
       ...system,

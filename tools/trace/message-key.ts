@@ -11,8 +11,8 @@ export interface TracedMessage {
 const IDENTIFYING = ['isExpress', 'pieceNumber'];
 
 /**
- * The key excludes what sender and receiver may trace differently: the payload, and the fields that an older
- * cluster version replaces by their defaults.
+ * The key excludes what sender and receiver may trace differently: the payload, and the fields that the codec
+ * may replace by their defaults.
  */
 export function keyOf(message: TracedMessage): string {
   let key = message.type;

@@ -51,31 +51,31 @@ const count = 'readonly count: number;';
 it('the advised version is one that no other feature has taken, but an earlier tag is accepted', () => {
   const withHops = (tags: string) =>
     both.replace(count, `${count}\n  /** ${tags} */\n  readonly hops: number;`);
-  const heading = 'versions up to 3 are taken\n';
+  const heading = 'versions up to 8 are taken\n';
 
-  expect(changesIn(withHops('New.'), heading)).toEqual([expect.stringContaining('Add @since 4 ')]);
-  expect(changesIn(withHops('@since 2 @default 0'), heading)).toEqual([]);
+  expect(changesIn(withHops('New.'), heading)).toEqual([expect.stringContaining('Add @since 9 ')]);
+  expect(changesIn(withHops('@since 7 @default 0'), heading)).toEqual([]);
 });
 
 it('a change that breaks several released versions is reported once', () => {
   const withHops = both.replace(count, `${count}\n  readonly hops: number;`);
-  const secondRelease = released.replace('version 1', 'version 2');
+  const secondRelease = released.replace('version 6', 'version 7');
 
-  expect(changesIn(withHops, secondRelease)).toEqual([expect.stringContaining('Add @since 3 ')]);
+  expect(changesIn(withHops, secondRelease)).toEqual([expect.stringContaining('Add @since 8 ')]);
 });
 
 it.each([
   [
     'a new field',
     both.replace(count, `${count}\n  readonly hops: number;`),
-    /:4 .* 'hops' of Ping.* @since 2/,
+    /:4 .* 'hops' of Ping.* @since 7/,
   ],
-  ['a removed field', both.replace(`  ${count}\n`, ''), /:1 .* 'count' of Ping, which is missing.* @until 2/],
+  ['a removed field', both.replace(`  ${count}\n`, ''), /:1 .* 'count' of Ping, which is missing.* @until 7/],
   ['another type', both.replace(count, 'readonly count: boolean;'), /:3 .* 'count' of Ping differently/],
   [
     'a new message',
     `${both.replace('| Pong', '| Pong | Pang')}${pong.replaceAll('Pong', 'Pang')}`,
-    /'Pang'.*@since 2/,
+    /'Pang'.*@since 7/,
   ],
   ['a removed message', `${ping}export type PeerMessage = Ping;\n`, /'Pong', which is missing/],
   ['another order', both.replace('Ping | Pong', 'Pong | Ping'), /different type number for 'Pong'/],
@@ -84,14 +84,14 @@ it.each([
 });
 
 const tagged = [
-  ['a new field', both.replace(count, `/** @since 2 @default 3 */\n  readonly hops: number;\n  ${count}`)],
+  ['a new field', both.replace(count, `/** @since 7 @default 3 */\n  readonly hops: number;\n  ${count}`)],
   [
     'a removed field',
-    both.replace('  readonly isLast', '  /** @until 2 @default true */\n  readonly isLast'),
+    both.replace('  readonly isLast', '  /** @until 7 @default true */\n  readonly isLast'),
   ],
   [
     'a new message',
-    `${both.replace('| Pong', '| Pong | Pang')}/** @since 2 */\n${pong.replaceAll('Pong', 'Pang')}`,
+    `${both.replace('| Pong', '| Pong | Pang')}/** @since 7 */\n${pong.replaceAll('Pong', 'Pang')}`,
   ],
 ] as const;
 
@@ -106,10 +106,12 @@ it.each(tagged)(
 );
 
 it.each([
-  ['@since 2', 'number', /hops has no @default.*Write @default 0/s],
-  ['@since 2 @default yes', 'number', /@default yes is not a value of hops/],
+  ['@since 7', 'number', /hops has no @default.*Write @default 0/s],
+  ['@since 7 @default yes', 'number', /@default yes is not a value of hops/],
   ['@since soon @default 0', 'number', /@since soon is not a version/],
-  ['@since 2 @default 0 @maxBytes 9', 'Uint8Array', /Let its type allow null/],
+  ['@since 6 @default 0', 'number', /@since 6 is too old.*Remove the tag.*write @since 7/s],
+  ['@until 5 @default 0', 'number', /@until 5 is too old.*Delete the field.*write @until 7/s],
+  ['@since 7 @default 0 @maxBytes 9', 'Uint8Array', /Let its type allow null/],
 ])('the tags %s of a field with the type %s are refused', (tags, type, expected) => {
   const field = `/** ${tags} */\n  readonly hops: ${type};`;
   const fixture = fixtureWith(both.replace(count, `${count}\n  ${field}`));

@@ -131,7 +131,7 @@ function printLayouts(printer: Printer, versions: readonly number[], shapes: Mes
     '}',
     '',
   );
-  printer.doc('In the order of the versions.');
+  printer.doc('In the order of the versions. The first is the oldest version that this build speaks.');
   const latest = versions.at(-1);
   printer.print(
     'export const MESSAGE_LAYOUTS: readonly [MessageLayout, ...MessageLayout[]] = [',
@@ -151,9 +151,9 @@ function printOlderFactory(printer: Printer, { union, messages }: MessageShapes,
   const checksum = printer.type(inMessages('byte-reader', 'Checksum'));
   const reader = printer.value(inMessages('byte-reader', 'ByteReader'));
   const sealer = printer.value(inMessages('sealer', 'Sealer'));
+  printer.print('');
   printer.doc(`As createPeerCodec, for version ${version} of the cluster.`);
   printer.print(
-    '',
     `function createPeerCodecOf${version}(checksum: ${checksum}): PeerCodec {`,
     `const reader = new ${reader}();`,
     `const sealer = new ${sealer}(checksum);`,

@@ -30,7 +30,7 @@ export function emitEventFields(source: SpecSource, charts: readonly Chart[]): G
   printer.print('export const eventFields: Readonly<Record<string, Fields>> = {', ...fields, '};', '');
   printer.doc('The messages that servers send to each other.');
   printer.print(`export const messageTypes: readonly string[] = ${listed(messages)};`, '');
-  printer.doc('By message, the fields that some cluster versions do not send. They arrive as their default.');
+  printer.doc('By message, the fields that arrive as their default if the sender or its version omits them.');
   const defaulted = messages.map(({ name, type }) => `'${name}': ${listed(fieldsWithDefault(type))},`);
   printer.print('export const defaultedFields: Readonly<Record<string, readonly string[]>> = {');
   printer.print(...defaulted, '};', '');

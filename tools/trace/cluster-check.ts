@@ -2,7 +2,6 @@
 
 import { crc32 } from 'node:zlib';
 import type { LogEntry } from '../../generated/vocabulary.ts';
-import { withoutSecrets } from '../../runtime/store/auth/without-secrets.ts';
 import { IllegalTrace } from './malformed.ts';
 import { TracedGroup } from './traced-group.ts';
 
@@ -30,8 +29,7 @@ export class ClusterCheck {
    * @paper §5.4
    */
   applies(server: string, { index, term, kind, command }: LogEntry, location: string): void {
-    // Older releases did not redact secrets, so redact them here to make the checksums comparable.
-    const checksum = crc32(withoutSecrets(command));
+    const checksum = crc32(command);
     const value = `${kind} of term ${term}, ${command.length} bytes, checksum ${checksum}`;
     const seen = this.#applied.get(index);
     if (seen === undefined) this.#applied.set(index, { value, location });

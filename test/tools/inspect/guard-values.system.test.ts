@@ -62,7 +62,7 @@ test.each([1, 2, 3, 4, 5, 6])('in the random run %i', async (seed) => {
 
   const timeline = new Timeline();
   const { lines } = recordRun({ kind: 'cluster', violation, settings, actions }, generatedCore);
-  const format = await formatOf(JSON.parse(lines[0] ?? ''));
+  const format = formatOf(JSON.parse(lines[0] ?? ''));
   for (const moment of lines.flatMap((line) => format.take(JSON.parse(line)))) timeline.take(moment);
 
   expect(unreadableIn(timeline)).toEqual([]);

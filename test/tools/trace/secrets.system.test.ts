@@ -1,9 +1,7 @@
 /** Traces go into bug reports, so they have neither signing keys nor password hashes. */
 
 import { expect, it } from 'vitest';
-import type { LogEntry } from '../../../generated/vocabulary.ts';
 import { ROOT } from '../../../runtime/store/auth/auth-state.ts';
-import { withoutSecrets } from '../../../runtime/store/auth/without-secrets.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import type { AuthChange } from '../../../runtime/store/requests.ts';
 import { ClusterCheck } from '../../../tools/trace/cluster-check.ts';
@@ -53,14 +51,4 @@ it('proposals, messages, the log and snapshots in a trace have no secrets, and t
   }
   expect(bytesIn(traced.trace('n2').lines).includes('visible')).toBe(true);
   expect(traced.trace('n3').lines.some((line) => line.includes('savePiece'))).toBe(true);
-});
-
-it('a trace of an earlier release, which has the secrets, does not contradict one without them', () => {
-  const check = new ClusterCheck();
-  const entryOf = (command: Uint8Array) => ({ index: 1, term: 1, kind: 'command', command }) as LogEntry;
-  const [command] = commands as [Uint8Array];
-
-  check.applies('n1', entryOf(command), 'earlier');
-
-  expect(() => check.applies('n2', entryOf(withoutSecrets(command)), 'later')).not.toThrow();
 });

@@ -5,7 +5,7 @@ import type { TraceView } from '../../../runtime/raft/trace/trace-view.ts';
 import { senderIn } from '../../trace/line-kinds.ts';
 import type { ClusterNote, KnownView, TracedMoment, TracedStep, TraceLine } from './inspection.ts';
 
-/** A step line that has all of these fields carries the whole state, as in older trace formats. */
+/** A step line that has all of these fields carries the whole state, as the first one after a start does. */
 const mainFields = ['role', 'currentTerm', 'commitIndex', 'lastLogIndex', 'logStart'];
 
 export class ServerTrace {

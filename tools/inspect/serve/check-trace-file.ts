@@ -31,9 +31,12 @@ async function beginningOf(path: string): Promise<{ readonly format: TraceFormat
     throw new Error(`Cannot open ${path}: ${cause.message}.`, { cause });
   });
   if (line === null) throw new Error(`Cannot open ${path}: it is empty. Record the run again.`);
-  const format = await formatOf(line.value).catch((cause: Error) => {
-    throw new Error(`Cannot open ${path}: ${cause.message}.`, { cause });
-  });
+  let format: TraceFormat;
+  try {
+    format = formatOf(line.value);
+  } catch (cause) {
+    throw new Error(`Cannot open ${path}: ${(cause as Error).message}.`, { cause });
+  }
   try {
     format.take(line.value);
     return { format, first: line.value };

@@ -65,8 +65,8 @@ const shapes: Readonly<Record<string, z.ZodType>> = {
   SnapshotSaved: z.looseObject({ snapshot }),
   SnapshotFailed: z.looseObject({ lastIncludedIndex: count }),
 };
-/** An unknown event from a newer version, or a text-only event from an older one. */
-const otherEvent = z.looseObject({ type: name, text: z.string().optional() });
+/** An event that needs no particular fields, or an unknown one from another spec. */
+const otherEvent = z.looseObject({ type: name });
 
 export interface EventDescription {
   readonly type: string;
@@ -82,8 +82,8 @@ export interface EventDescription {
  * has the bytes themselves, but the sender's has only their count. Throws MalformedTrace.
  */
 export function describeEvent(value: unknown, byteCountOf: (data: unknown) => number): EventDescription {
-  const { type, text } = read(otherEvent, value, 'event');
-  const shape = text === undefined && Object.hasOwn(shapes, type) ? (shapes[type] as z.ZodType) : otherEvent;
+  const { type } = read(otherEvent, value, 'event');
+  const shape = Object.hasOwn(shapes, type) ? (shapes[type] as z.ZodType) : otherEvent;
   const fields = read(shape, value, type) as { readonly from?: unknown; readonly data?: unknown };
   const chunk = type === 'InstallSnapshotRequest' ? { data: { length: byteCountOf(fields.data) } } : {};
   const event = { ...fields, type, ...chunk } as unknown as ServerEvent;
@@ -91,7 +91,7 @@ export function describeEvent(value: unknown, byteCountOf: (data: unknown) => nu
   return {
     type,
     from,
-    text: text ?? formatEvent(event),
+    text: formatEvent(event),
     key: from === null ? '' : keyOf(value as TracedMessage),
   };
 }

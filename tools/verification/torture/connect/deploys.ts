@@ -35,7 +35,7 @@ export async function deploy(members: Members, random: SeededRandom, wait: () =>
 export async function upgrade(members: Members, release: string, random: SeededRandom) {
   const switchTo = (member: Member, path: string) => {
     member.program.path = path;
-    return restart(member, random.pick(SIGNALS), { isReleased: path === release });
+    return restart(member, random.pick(SIGNALS));
   };
   for (const member of members) await switchTo(member, CONNECT_MEMBER);
   const member = random.pick(members);

@@ -24,7 +24,7 @@ export type Ledger = ReturnType<typeof ledgerOf>;
 const state = { entries: map<LedgerEntry>(), totals: map<number>(), queue: map<string>() };
 type State = { entries: StateMap<LedgerEntry>; totals: StateMap<number>; queue: StateMap<string> };
 
-/** Only the first is deterministic, as a cluster that logs calls requires. */
+/** Each lacks another command, and all but the first are nondeterministic. */
 export const programs = [
   { lacks: 'stall', value: () => 'fixed' },
   { lacks: 'record', value: () => `${Math.random()}` },

@@ -16,8 +16,6 @@ export interface MemberOptions extends Omit<OpenNodeOptions, 'clusterToken' | 'c
   readonly clients: NonNullable<OpenNodeOptions['clients']>;
   /** An index into `programs`. */
   readonly program?: number;
-  /** True while the member runs an earlier library, which may reject the option `clients.admin`. */
-  readonly isReleased?: boolean;
 }
 
 export type MemberReport =
@@ -28,13 +26,11 @@ export type MemberReport =
 
 const POLL_MS = 50;
 
-const { program = 0, isReleased, ...options } = workerOptions<MemberOptions>();
-const { admin: _, ...withoutAdmin } = options.clients;
+const { program = 0, ...options } = workerOptions<MemberOptions>();
 
 const ledger = ledgerOf(program, (command) => report<MemberReport>({ kind: 'stalled', command }));
 const node = await openNode({
   ...options,
-  clients: isReleased ? withoutAdmin : options.clients,
   clusterToken: 'clients',
   machines: [ledger],
   onFailure: (error) => {
@@ -59,9 +55,6 @@ const calls = {
   /** Resolves when the member has applied its log again. */
   async awaitRecovery() {
     while (!node.status().hasRecovered) await pause(POLL_MS);
-  },
-  async awaitEndOfReplays() {
-    while (!node.status().hasRecovered || node.status().replaysCommands) await pause(POLL_MS);
   },
   /** Only the leader accepts a change. Returns true if this member knows that it is committed. */
   async reconfigure(change: RequestedChange) {

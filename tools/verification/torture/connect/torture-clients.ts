@@ -97,11 +97,10 @@ class ClientsTest implements TortureTest<unknown> {
       await Promise.all([...this.#members, ...this.#clients].map((worker) => worker.start()));
       await this.#progress();
     });
-    // Commands may change only once no log holds calls. With `from`, that takes an upgrade.
-    await this.#run.step('Waiting until no member replays commands', async () => {
-      if (release !== null) await upgrade(this.#members, release, this.#run.random.fork('up'));
-      for (const member of this.#members) await member.ask('awaitEndOfReplays');
-    });
+    if (release !== null)
+      await this.#run.step('Upgrading the members', () =>
+        upgrade(this.#members, release, this.#run.random.fork('up')),
+      );
   }
 
   injectFaults(): Promise<unknown> {
@@ -147,7 +146,6 @@ class ClientsTest implements TortureTest<unknown> {
       // A member that was down then often needs a snapshot, which replaces the store under its watches.
       compactionLimits: { maxEntries: 2000, keptEntries: 10 },
       machineVersionDelayMs: VERSION_DELAY_MS,
-      isReleased: this.#setup.release !== null,
     };
     const onReport = (report: MemberReport) => {
       if (report.kind === 'leader' && report.leaderId === member.program.options.id) this.#leader = member;

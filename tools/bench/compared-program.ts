@@ -54,11 +54,5 @@ export function otherCheckout(folder: string): ComparedProgram {
   return { name: 'other', command: [process.execPath, commandLine, 'serve'], checkout };
 }
 
-/**
- * Maps the path of a program in this checkout to another checkout, which may have an older directory layout.
- */
-export function programIn(checkout: string, program: string): string {
-  const path = relative(repository, program);
-  const olderPath = path.replace('bench', join('processes', 'bench'));
-  return join(checkout, existsSync(join(checkout, path)) ? path : olderPath);
-}
+/** Maps the path of a program in this checkout to another checkout. */
+export const programIn = (checkout: string, program: string) => join(checkout, relative(repository, program));

@@ -8,7 +8,7 @@ test.each([
   [['--etcd', '--quick'], { name: 'etcd', count: 3 }, false],
   [['--compare', '../other'], { name: 'compare', count: 5 }, false],
   [['--etcd', '4', '--compare', '../other'], { name: 'etcd', count: 4 }, false],
-  [['--machines', '--against', '0d10d03f'], { name: 'machines', count: 5 }, false],
+  [['--machines', '--against', 'HEAD~'], { name: 'machines', count: 5 }, false],
   [['--json'], null, true],
 ])('%j is accepted in any order', (words, single, isJson) => {
   expect(readCommandLine(words)).toMatchObject({ single, isJson });
@@ -22,7 +22,7 @@ test.each([
   [['--compare', '../other', '--blocked'], /Choose one of --blocked and --compare/],
   [['--etcd', '--clients', '1,x'], /--clients takes a whole number of at least 1, and not "x"/],
   [['--blocked', '5', '6'], /too many arguments/],
-  [['--against', '0d10d03f'], /--against belongs to --machines/],
+  [['--against', 'HEAD~'], /--against belongs to --machines/],
   [['--snapshots', '1000'], /--snapshots belongs to --blocked/],
   [['--groups', '--load-client', 'go'], /--load-client belongs to --etcd and --compare/],
   [['--etcd', '--load-client', 'rust'], /Allowed choices are go, node/],

@@ -193,7 +193,7 @@ describe('the inspector', () => {
   it('refuses commands from pages of other origins', async () => {
     const { url } = await startInspector({ controls: { processes: null } });
     const statusFor = async (origin: string) => {
-      const response = await fetch(`${url}/hands`, { method: 'POST', body: 'heal', headers: { origin } });
+      const response = await fetch(`${url}/commands`, { method: 'POST', body: 'heal', headers: { origin } });
       return response.status;
     };
 

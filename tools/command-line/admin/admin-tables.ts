@@ -3,7 +3,7 @@
 import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { BackupContents } from '../../../runtime/node/backup/backup-contents.ts';
 import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
-import { describeHistory, type History } from '../../../runtime/node/cluster/history.ts';
+import { describeHistory } from '../../../runtime/node/cluster/history.ts';
 import { padded, widthOf } from '../../lib/terminal/text-width.ts';
 import { bytesText } from '../top/table.ts';
 
@@ -57,7 +57,7 @@ export function statusLines(status: AdminStatus): string[] {
     `As ${member} sees it: term ${term}, ${leader === null ? 'no leader' : `${leader} leads`}, ` +
       `${bytesText(storeBytes)} in maps and machines${onDisk}`,
     ...historyLines(status.history),
-    ...versionLines(status),
+    visibleText(`${member} runs raftchart ${status.raftchartVersion}.`),
     '',
     ...columns(['MEMBER', 'ROLE', 'ADDRESS', 'CONNECTED', 'LAG'], memberRows),
     ...(hostRows
@@ -75,10 +75,7 @@ export function statusLines(status: AdminStatus): string[] {
 export const withCommandNames = (advice: string) =>
   advice.replace(/\b(retire|remove)Host\b/g, '$1-host').replace('allowDataLoss: true', '--allow-data-loss');
 
-const versionLines = ({ member, raftchartVersion }: AdminStatus) =>
-  raftchartVersion === undefined ? [] : [visibleText(`${member} runs raftchart ${raftchartVersion}.`)];
-
-const historyLines = (history: History | null | undefined) =>
+const historyLines = (history: AdminStatus['history']) =>
   history ? [`It has ${describeHistory(history)}.`] : [];
 
 export function contentsLines({ createdMs, history, items, missing, warnings }: BackupContents): string[] {

@@ -121,8 +121,7 @@ export class InspectorServer {
     const { page = builtPage(), stately, spec } = this.#options;
     if (!isLocalRequest(request))
       response.writeHead(403, text).end('The inspector only accepts requests from this machine.\n');
-    else if (path === '/commands' || path === '/hands')
-      return void handleCommand(this.#controls, request, response);
+    else if (path === '/commands') return void handleCommand(this.#controls, request, response);
     else if (path === '/stately' && stately)
       response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(STATELY_PAGE);
     else if (path === '/health' && this.#health !== null) streamHealth(this.#health, response);

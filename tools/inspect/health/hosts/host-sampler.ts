@@ -47,7 +47,7 @@ export class HostSampler {
     const reached = fresh.flatMap(({ id, hosts }) => [{ id, isReachable: true }, ...hosts]);
     const running = new Set(reached.filter(({ isReachable }) => isReachable).map(({ id }) => id));
     const groups = groupsOf({ fresh, old, running });
-    const removed = new Set(all.flatMap(({ health }) => health.removed ?? []));
+    const removed = new Set(all.flatMap(({ health }) => health.removed));
     const known = inOrder([...running, ...this.#last.keys(), ...groups.flatMap(({ hosts }) => hosts)]);
     const names = known.filter((name) => !removed.has(name));
     this.#silent = streaks(

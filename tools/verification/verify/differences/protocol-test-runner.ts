@@ -60,7 +60,7 @@ export default class ProtocolTestRunner extends TestRunner {
     const path = relative(this.config.root, test.file.filepath);
     const key = testKey(path, testNameOf(test));
     const isSafety = test.tags?.includes('safety') ?? false;
-    // The file may have been edited by hand, or written by an older version.
+    // The file may have been edited by hand.
     const accepted = isSafety ? undefined : this.#accepted.get(key)?.join('\n');
     const error = await errorOf(TestRunner.getTestFn(test));
     if (error === null) {

@@ -63,7 +63,7 @@ export interface KnownStep {
   readonly taken: readonly string[];
 }
 
-/** The state of a server as far as its trace records it. That of another spec may lack the optional fields. */
+/** The state of a server as far as its trace records it. Another spec may lack the optional fields. */
 export type KnownView = Partial<Omit<TraceView, 'logStart'>> &
   Pick<TraceView, 'role' | 'currentTerm' | 'votedFor' | 'commitIndex' | 'lastApplied' | 'durableIndex'> &
   Pick<TraceView, 'lastLogIndex'> & { readonly logStart: Pick<TraceView['logStart'], 'index'> };

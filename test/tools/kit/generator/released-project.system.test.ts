@@ -1,4 +1,4 @@
-/** The archive has the lock example, nine more charts, and what the previous release has generated for them. */
+/** The archive has eleven charts, a program, and the modules that the previous release has generated. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
@@ -51,7 +51,7 @@ it.each(names)('%s is exported for the editor of Stately with all its transition
   expect(transitionsOf(shown as AnyStateMachine)).toEqual(transitionsOf(machine as AnyStateMachine));
 });
 
-/** Sends random events within one turn, so that no timer fires. Returns each snapshot, without its context. */
+/** Sends random events in one turn, so that no timer fires. Returns the snapshots without contexts. */
 async function walk(folder: string, name: string, types: readonly string[], seed: number) {
   const random = new SeededRandom(seed);
   const create = (await fixture.load(`${folder}/actor.ts`)).createActor as typeof createActor;

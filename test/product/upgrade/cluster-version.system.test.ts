@@ -1,9 +1,9 @@
 /** A build with the next cluster version meets the previous release: its delay, its hold and its start. */
 
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import * as earlier from '../../../runtime/entry-points/node.ts';
+import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import {
   FIRST_CLUSTER_VERSION as FIRST,
   LATEST_CLUSTER_VERSION,
@@ -12,12 +12,15 @@ import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { post } from '../../runtime/server/api/served.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { editedLibrary, type Library, type MemberOptions, MixedMembers, NAMES } from './edited-library.ts';
+import { loadRelease } from './released-source.ts';
 
 const NEXT = LATEST_CLUSTER_VERSION + 1;
 const FOR_A_LONG_TIME = { machineVersionDelayMs: 2 ** 30 };
 
+let earlier: Library;
 let next: Library;
 beforeAll(async () => {
+  earlier = (await loadRelease()).library;
   const row = `...DISK_FORMATS, { since: ${NEXT} },`;
   const edited = await editedLibrary('runtime/node/cluster/cluster-version.ts', '...DISK_FORMATS,', row);
   next = edited.library;
@@ -50,6 +53,18 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
   it('a new cluster gets the next version without the delay, once all founders have started', async () => {
     const { cluster } = await founded(next, FOR_A_LONG_TIME, ['n1', 'n2']);
     expect(['n1', 'n2'].map((id) => cluster.versionOf(id))).toEqual([FIRST, FIRST]);
+
+    await cluster.start('n3', next, FOR_A_LONG_TIME);
+
+    await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(NEXT));
+  });
+
+  it('a founder whose first start could not write version.json still has no delay', async () => {
+    const { cluster } = await founded(next, FOR_A_LONG_TIME, ['n1', 'n2']);
+    const obstacle = join(cluster.directoryOf('n3'), 'version.json');
+    mkdirSync(obstacle, { recursive: true });
+    await expect(cluster.start('n3', next, FOR_A_LONG_TIME)).rejects.toThrow(obstacle);
+    rmdirSync(obstacle);
 
     await cluster.start('n3', next, FOR_A_LONG_TIME);
 
@@ -112,7 +127,7 @@ it('a hold on one server keeps the version through restarts, until an operator r
   /** Restarts n1 with the next release, and sends it the order. */
   const order = async (order: 'hold' | 'raise') => {
     const options = withStore(next);
-    const member = (await cluster.start('n1', next, options)) as earlier.RaftNode;
+    const member = (await cluster.start('n1', next, options)) as RaftNode;
     const node = next.raftBackend(member, options.stateMachine, 'shop');
     const server = await next.ApiServer.start({ node, host: '127.0.0.1', port: 0 });
     onTestFinished(() => server.close(0));

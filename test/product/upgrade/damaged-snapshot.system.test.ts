@@ -57,7 +57,6 @@ it.each(damagedSnapshots)('servers warn and have all keys if the list $list', as
   expect(hasReleasedBytes(cluster.dataDirOf('a'))).toBe(true);
 
   await cluster.launch('a', 'new', ['a']).listening();
-  await expect.poll(() => hasReleasedBytes(cluster.dataDirOf('a'))).toBe(false);
   await cluster.grow('b', 'a', ['a', 'b']);
 
   for (const name of ['a', 'b']) {

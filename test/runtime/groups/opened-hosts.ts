@@ -94,9 +94,9 @@ export class OpenedHosts {
   }
 
   /** Opens a host that the others do not know, and that knows only one of them. */
-  join(known: HostName, open?: typeof openHost): Promise<RaftHost> {
+  join(known: HostName): Promise<RaftHost> {
     const peers = { [known]: this.#peers[known] ?? '', [JOINING]: this.#joiningAddress };
-    return open === undefined ? this.start(JOINING, peers) : this.startWith(open, JOINING, peers);
+    return this.start(JOINING, peers);
   }
 
   /** The `peers` of a cluster with only this host. */
@@ -108,19 +108,20 @@ export class OpenedHosts {
     return join(this.#directory, name);
   }
 
-  start(name: HostName, peers = this.#peers, options: Partial<OpenHostOptions> = {}): Promise<RaftHost> {
-    return this.startWith((common) => openHost({ ...common, ...this.#options, ...options }), name, peers);
-  }
-
-  /** `open` gets only the options that every release knows. */
-  async startWith(open: typeof openHost, name: HostName, peers = this.#peers): Promise<RaftHost> {
-    const host = await open({
+  async start(
+    name: HostName,
+    peers = this.#peers,
+    options: Partial<OpenHostOptions> = {},
+  ): Promise<RaftHost> {
+    const host = await openHost({
       id: name,
       joinExisting: name === JOINING,
       peers,
       dataDir: this.dataDirOf(name),
       clusterToken: 'shop',
       onProblem: ({ kind, detail }) => this.problems.push(`${kind}: ${detail}`),
+      ...this.#options,
+      ...options,
     });
     this.#hosts.set(name, host);
     return host;

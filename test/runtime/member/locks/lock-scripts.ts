@@ -40,12 +40,7 @@ const conflict = (one: Request, other: Request) =>
 
 const describe = ({ clientId, name, mode }: Omit<Request, 'end'>) => `${clientId} ${mode} ${name}`;
 
-/** The members in `released` run a release without shared locks. n1 is not one of them. */
-export async function checkScript(
-  cluster: NodeCluster,
-  script: readonly Step[],
-  released: readonly string[] = [],
-): Promise<void> {
+export async function checkScript(cluster: NodeCluster, script: readonly Step[]): Promise<void> {
   const queue: Request[] = [];
   // Followers learn of a commit with the next heartbeat.
   const pass = async () => {
@@ -56,7 +51,7 @@ export async function checkScript(
       queue.splice(step.position % queue.length, 1)[0]?.end();
       await pass();
     } else {
-      const request = send(cluster, released.includes(step.id) ? { ...step, mode: 'exclusive' } : step);
+      const request = send(cluster, step);
       await pass();
       const isRefused = step.action === 'ifAvailable' && queue.some((older) => conflict(older, request));
       if (isRefused) expect(request.lock).toBeNull();

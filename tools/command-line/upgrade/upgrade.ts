@@ -18,7 +18,7 @@ const member = z.object({
   /** 0 if the member does not respond. */
   supported: z.number(),
   forMs: z.number(),
-  latestClusterVersion: z.number().optional(),
+  latestClusterVersion: z.number(),
   latestForMs: z.number().optional(),
   build: z.string().nullable(),
   isHeld: z.boolean(),
@@ -27,8 +27,8 @@ const reportSchema = z.object({
   version: z.number(),
   supported: z.number(),
   delayMs: z.number(),
-  clusterVersion: z.number().optional(),
-  latestClusterVersion: z.number().optional(),
+  clusterVersion: z.number(),
+  latestClusterVersion: z.number(),
   members: z.array(member),
 });
 
@@ -52,7 +52,7 @@ export function linesOf(report: Report): readonly string[] {
   const table = columns(['MEMBER', 'RAFTCHART', 'SUPPORTS'], members.map(rowOf));
   return [
     `Store version ${version} is in use.`,
-    ...(clusterVersion === undefined ? [] : [`Cluster version ${clusterVersion} is in use.`]),
+    `Cluster version ${clusterVersion} is in use.`,
     '',
     ...table.map((line) => line.trimEnd()),
     '',
@@ -61,11 +61,11 @@ export function linesOf(report: Report): readonly string[] {
 }
 
 function nextLines(report: Report): readonly string[] {
-  const { version, supported, delayMs, members, clusterVersion = 0, latestClusterVersion = 0 } = report;
+  const { version, supported, delayMs, members, clusterVersion, latestClusterVersion } = report;
   const lines = version < supported ? [nextText('Store version', supported, delayMs, members)] : [];
   const builds = members.map((each) => ({
     ...each,
-    supported: each.supported && (each.latestClusterVersion ?? 1),
+    supported: each.supported && each.latestClusterVersion,
     forMs: each.latestForMs ?? 0,
   }));
   if (clusterVersion < latestClusterVersion)
@@ -74,7 +74,7 @@ function nextLines(report: Report): readonly string[] {
 }
 
 const rowOf = ({ id, supported, build }: Member): readonly string[] =>
-  supported === 0 ? [id, 'no answer', ''] : [id, build ?? 'earlier', `store version ${supported}`];
+  build === null ? [id, 'no answer', ''] : [id, build, `store version ${supported}`];
 
 function nextText(kind: string, next: number, delayMs: number, members: readonly Member[]): string {
   const namesOf = (some: readonly Member[]) => some.map(({ id }) => id).join(', ');

@@ -3,7 +3,7 @@
 
 /** Writes bytes into a buffer that grows and is reused, so a message needs no allocation. */
 
-import { utf8Length, writeUtf8 } from './utf8.ts';
+import { utf8Encoder, utf8Length } from './utf8.ts';
 
 /** `reset` releases a buffer that has become larger than this. */
 const LARGEST_KEPT_BYTES = 1 << 22;
@@ -105,7 +105,7 @@ export class ByteWriter {
     const byteLength = utf8Length(value);
     this.integer(byteLength);
     this.reserve(byteLength);
-    this.used = writeUtf8(value, this.arena, this.used);
+    this.used += utf8Encoder.encodeInto(value, this.arena.subarray(this.used)).written;
   }
 
   /** Length-prefixed bytes. */

@@ -53,7 +53,7 @@ function textOf(thrown: unknown): string {
 function textAtStart(bytes: Uint8Array): string | null {
   let end = Math.min(bytes.length, MAX_TEXT_BYTES);
   while (end < bytes.length && end > 0 && isContinuation(bytes[end])) end -= 1;
-  const text = readUtf8(bytes, 0, end);
+  const text = readUtf8(bytes.subarray(0, end));
   return text === null || hasBinaryControls(text) ? null : text;
 }
 

@@ -1,6 +1,6 @@
 /** The keys in the shared store. They are human-readable, to help with debugging. */
 
-import { isWellFormedText, readUtf8, utf8Length, writeUtf8 } from '../../generated/messages/utf8.ts';
+import { isWellFormedText, readUtf8, utf8Encoder, utf8Length } from '../../generated/messages/utf8.ts';
 import { formatValue } from '../base/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../base/option-checks.ts';
 import { type ByteString, byteString, bytesOf } from '../store/byte-string.ts';
@@ -10,8 +10,8 @@ import type { KeyRange } from '../store/requests.ts';
 export const MAX_NAME_BYTES = 1024;
 
 /**
- * Its value names the history of the group. Clients cannot write it. Commit fae4b2ef deletes the keys with
- * this prefix when it restores a backup, so a cluster that it restores does not pass for the original.
+ * Its value names the history of the group. Clients cannot write it. A restore deletes the keys with this
+ * prefix, so a restored cluster does not pass for the original.
  */
 export const HISTORY_KEY = keyOfText('clients/addresses/history');
 
@@ -31,38 +31,10 @@ export function checkName(what: string, text: unknown): void {
   );
 }
 
-declare const TextEncoder: (new () => { encode(text: string): Uint8Array }) | undefined;
+export const bytesOfText = (text: string): Uint8Array => utf8Encoder.encode(text);
 
-/** Some JavaScript environments have no TextEncoder. */
-const encoder = typeof TextEncoder === 'undefined' ? undefined : new TextEncoder();
-/** `writeUtf8` is faster for shorter strings. */
-const SHORT_UNITS = 256;
-
-export function bytesOfText(text: string): Uint8Array {
-  if (encoder !== undefined && text.length > SHORT_UNITS) return encoder.encode(text);
-  const bytes = new Uint8Array(utf8Length(text));
-  writeUtf8(text, bytes, 0);
-  return bytes;
-}
-
-declare const TextDecoder:
-  | (new (
-      label: string,
-      options: { ignoreBOM: boolean },
-    ) => { decode(bytes: Uint8Array): string })
-  | undefined;
-
-/** Some JavaScript environments have no TextDecoder. */
-const decoder =
-  typeof TextDecoder === 'undefined' ? undefined : new TextDecoder('utf-8', { ignoreBOM: true });
-/** `readUtf8` is faster for short strings, but would block the event loop for a value of a megabyte. */
-const SHORT_BYTES = 64;
-
-/** The inverse of {@link bytesOfText}. */
-export function textOfBytes(bytes: Uint8Array): string {
-  if (decoder !== undefined && bytes.length > SHORT_BYTES) return decoder.decode(bytes);
-  return readUtf8(bytes, 0, bytes.length) ?? '';
-}
+/** The inverse of {@link bytesOfText}. Empty if the bytes are not UTF-8. */
+export const textOfBytes = (bytes: Uint8Array): string => readUtf8(bytes) ?? '';
 
 /** ASCII is its own encoding. */
 function isAscii(text: string): boolean {

@@ -11,7 +11,7 @@ import {
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { post } from '../../runtime/server/api/served.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { editedLibrary, type Library, type MemberOptions, MixedMembers, NAMES } from './edited-library.ts';
+import { editedLibrary, type Library, type MemberOptions, NAMES, ThreeMembers } from './edited-library.ts';
 import { loadRelease } from './released-source.ts';
 
 const NEXT = LATEST_CLUSTER_VERSION + 1;
@@ -27,11 +27,11 @@ beforeAll(async () => {
   return edited.remove;
 });
 
-const versionsOf = (cluster: MixedMembers) => NAMES.map((id) => cluster.versionOf(id));
+const versionsOf = (cluster: ThreeMembers) => NAMES.map((id) => cluster.versionOf(id));
 const everywhere = (version: number) => NAMES.map(() => version);
 
 /** Restarts the members one by one, and writes through each. Returns the keys. */
-async function roll(cluster: MixedMembers, library: Library, options: () => MemberOptions = () => ({})) {
+async function roll(cluster: ThreeMembers, library: Library, options: () => MemberOptions = () => ({})) {
   const keys: string[] = [];
   for (const id of NAMES) {
     await cluster.start(id, library, options());
@@ -44,7 +44,7 @@ async function roll(cluster: MixedMembers, library: Library, options: () => Memb
 
 describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
   async function founded(library: Library, options: MemberOptions = {}, ids = NAMES) {
-    const cluster = await MixedMembers.prepare(kind);
+    const cluster = await ThreeMembers.prepare(kind);
     const [first] = await Promise.all(ids.map((id) => cluster.start(id, library, options)));
     await Promise.all(ids.map((id) => whenPossible(() => cluster.mapOn(id).set('first', 1))));
     return { cluster, first: first as NonNullable<typeof first> };
@@ -84,7 +84,7 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
     const { first } = await founded(earlier);
     const file = join(newDirectory(), 'backup');
     await whenPossible(() => earlier.backUp(first, file));
-    const restored = await MixedMembers.prepare(kind);
+    const restored = await ThreeMembers.prepare(kind);
     for (const id of ['n1', 'n2']) await next.restoreBackup(file, restored.directoryOf(id));
 
     await Promise.all(['n1', 'n2'].map((id) => restored.start(id, next)));
@@ -107,7 +107,7 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
   });
 
   it('the delay continues after a restart, and starts anew after a rollback', async () => {
-    const cluster = await MixedMembers.prepare(kind);
+    const cluster = await ThreeMembers.prepare(kind);
     const delayStartAfter = async (...libraries: Library[]): Promise<number> => {
       for (const library of libraries) await cluster.start('n1', library);
       return JSON.parse(readFileSync(join(cluster.directoryOf('n1'), 'version.json'), 'utf8')).clusterSinceMs;
@@ -122,7 +122,7 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
 });
 
 it('a hold on one server keeps the version through restarts, until an operator raises it', async () => {
-  const cluster = await MixedMembers.prepare('openNode');
+  const cluster = await ThreeMembers.prepare('openNode');
   const withStore = (library: Library) => ({ stateMachine: new library.KeyValueMachine() });
   /** Restarts n1 with the next release, and sends it the order. */
   const order = async (order: 'hold' | 'raise') => {

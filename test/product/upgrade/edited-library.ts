@@ -31,7 +31,7 @@ export async function editedLibrary(path: string, text: string, replacement: str
 export const NAMES = ['n1', 'n2', 'n3'];
 
 /** Three nodes or hosts, each of which can be started with any build. */
-export class MixedMembers {
+export class ThreeMembers {
   readonly #kind: MemberKind;
   readonly #prepared: OpenedNodes;
   readonly #running = new Map<string, { readonly library: Library; readonly member: Member }>();
@@ -42,8 +42,8 @@ export class MixedMembers {
     onTestFinished(async () => void (await Promise.all(NAMES.map((id) => this.stop(id)))));
   }
 
-  static async prepare(kind: MemberKind): Promise<MixedMembers> {
-    return new MixedMembers(kind, await OpenedNodes.prepare(NAMES));
+  static async prepare(kind: MemberKind): Promise<ThreeMembers> {
+    return new ThreeMembers(kind, await OpenedNodes.prepare(NAMES));
   }
 
   /** Starts the member, or restarts it. */

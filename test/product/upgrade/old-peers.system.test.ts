@@ -4,7 +4,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { OLDEST_PEER_RELEASE, packageVersion } from '../../../runtime/base/package-version.ts';
 import * as present from '../../../runtime/entry-points/node.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
-import { editedLibrary, type Library, MixedMembers } from './edited-library.ts';
+import { editedLibrary, type Library, ThreeMembers } from './edited-library.ts';
 
 let old: Library;
 beforeAll(async () => {
@@ -20,7 +20,7 @@ beforeAll(async () => {
 it.each(['openNode', 'openHost'] as const)(
   'a member of %s refuses an old peer with the next step, until that is upgraded',
   async (kind) => {
-    const cluster = await MixedMembers.prepare(kind);
+    const cluster = await ThreeMembers.prepare(kind);
     const problems: present.TransportProblem[] = [];
     const reachable = new Map<string, boolean>();
     await cluster.start('n1', present, {

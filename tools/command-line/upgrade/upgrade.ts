@@ -18,7 +18,8 @@ const member = z.object({
   /** 0 if the member does not respond. */
   supported: z.number(),
   forMs: z.number(),
-  latestClusterVersion: z.number(),
+  /** The previous release omits it for a member that does not respond. */
+  latestClusterVersion: z.number().default(0),
   latestForMs: z.number().optional(),
   build: z.string().nullable(),
   isHeld: z.boolean(),
@@ -65,7 +66,7 @@ function nextLines(report: Report): readonly string[] {
   const lines = version < supported ? [nextText('Store version', supported, delayMs, members)] : [];
   const builds = members.map((each) => ({
     ...each,
-    supported: each.supported && each.latestClusterVersion,
+    supported: each.latestClusterVersion,
     forMs: each.latestForMs ?? 0,
   }));
   if (clusterVersion < latestClusterVersion)

@@ -12,7 +12,6 @@ import {
   type RestPoint,
   type ServerState,
 } from '../../generated/vocabulary.ts';
-import { NotLeaderError } from '../base/errors.ts';
 import type { RaftNode } from '../member/raft-node.ts';
 import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
@@ -152,8 +151,8 @@ export class Quiescer {
       if (!this.#links.isReachable(host)) continue;
       this.#links.calls.call(host, 'wake', bytesOfText(name)).then(
         () => hosts.delete(host),
-        // A host with an older version rejects this kind of call. Retrying would not help.
-        (cause: unknown) => cause instanceof NotLeaderError && hosts.delete(host),
+        // The host stays in the set, so the call is repeated.
+        () => undefined,
       );
     }
   }

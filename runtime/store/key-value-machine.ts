@@ -38,8 +38,6 @@ import { KeyValueSnapshot } from './snapshot-source.ts';
 import { StoreBuilder } from './store-builder.ts';
 import { Watchers } from './watch/watchers.ts';
 
-export { WITH_USERS } from './command-version.ts';
-
 /**
  * How many compacted versions to free per batch of a background sweep. A batch takes one or two milliseconds.
  */

@@ -18,8 +18,6 @@ import type { ProblemReporter } from './transport-problem.ts';
 export interface ConnectionDependencies
   extends Pick<TcpTransportOptions, 'clusterId' | 'nodeId' | 'clock' | 'random'> {
   readonly admission: Admission;
-  /** See HistoryKeeper. */
-  readonly idForQueries: () => string | undefined;
   /** See TcpTransportOptions. */
   readonly refusedPeers: ReadonlySet<string>;
   readonly clusterVersion: ClusterVersion;

@@ -36,7 +36,7 @@ export function corruptMembersIn({ members }: Pick<MembersResult, 'members'>): r
 
 /** Reads the alarms from the applied state. Empty after a restart, until the log has been replayed. */
 export async function corruptMembers(node: EtcdBackend): Promise<readonly bigint[]> {
-  if (node.status().hasRecovered === false) return [];
+  if (!node.status().hasRecovered) return [];
   return corruptMembersOf(await node.readLocal(MEMBERS_QUERY));
 }
 

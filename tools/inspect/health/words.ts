@@ -8,7 +8,7 @@ export const counted = (count: number) => numbers.format(count);
 
 /** 'n1, n2 or n3'. */
 export function inWords(items: readonly string[], word: 'and' | 'or'): string {
-  return items.length < 2 ? (items[0] ?? '') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`;
+  return new Intl.ListFormat('en-GB', { type: word === 'or' ? 'disjunction' : 'conjunction' }).format(items);
 }
 
 /** Removes duplicates and sorts naturally: n2 before n10. */

@@ -53,8 +53,8 @@ export interface EtcdBackend {
    */
   askMember(memberId: bigint, query: Uint8Array): Promise<Uint8Array | undefined>;
   /**
-   * Raises the store version, which locks out older binaries, and waits until the change is applied
-   * locally. Rejects with a FailedPrecondition ConnectError that names the servers to upgrade or start first,
+   * Raises the store version, and waits until the change is applied locally.
+   * Rejects with a FailedPrecondition ConnectError that names the servers to upgrade or start first,
    * or with a RaftError if there is no leader.
    */
   requireVersion(version: number): Promise<void>;

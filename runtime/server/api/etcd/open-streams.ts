@@ -94,7 +94,7 @@ export class OpenStreams {
    */
   #checkLeader(): void {
     const { leaderId, hasRecovered } = this.#backend.status();
-    const isStarting = hasRecovered === false;
+    const isStarting = !hasRecovered;
     const maxChecks = isStarting ? MAX_CHECKS_AT_START : MAX_CHECKS_WITHOUT_LEADER;
     for (const [stream, checks] of this.#checksWithoutLeader) {
       this.#checksWithoutLeader.set(stream, leaderId === null ? checks + 1 : 0);

@@ -40,7 +40,7 @@ const nonLearner: Check = async (node) => {
 const DISK_SPACE = 'disk_space';
 
 const diskSpace: Check = async (node) => {
-  if (node.status().diskIsFull === true)
+  if (node.status().diskIsFull)
     throw new Error('the disk of this server is full, so it rejects puts. Free some space');
 };
 

@@ -189,11 +189,7 @@ export async function tryEndpoints<Result>(
         failures.push(`${endpoint} (${reasonOf(cause, timeoutMs)})`);
         continue;
       }
-      const earlier =
-        `the server at ${endpoint} runs an earlier raftchart. ` +
-        'Upgrade it, or choose another server with --endpoints';
-      const reason = cause.status === 404 ? earlier : cause.message.replace(/\.$/, '');
-      throw new CommandLineError(`Cannot ${action}: ${reason}.`, { cause });
+      throw new CommandLineError(`Cannot ${action}: ${cause.message.replace(/\.$/, '')}.`, { cause });
     }
   }
   throw new CommandLineError(

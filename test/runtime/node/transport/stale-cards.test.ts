@@ -24,7 +24,7 @@ it('refuses a removed founder by its stale card, but reports it only if it sends
   const admission = founder(n1, [n1], true);
   const { transport, problems } = await serve({
     id: n1,
-    history: { admission, idForQueries: undefined },
+    admission,
     screening: {
       introduce: async () => true,
       reportProgress: async () => {},

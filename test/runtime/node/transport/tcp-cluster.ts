@@ -38,7 +38,7 @@ export interface ServerOptions {
   readonly tls?: TlsOptions;
   readonly clusterVersion?: ClusterVersion;
   readonly screening?: PeerScreening;
-  readonly history?: NonNullable<TcpTransportOptions['history']>;
+  readonly admission?: NonNullable<TcpTransportOptions['admission']>;
 }
 
 export const hostAndPort = (address: PeerAddress | undefined) => `${address?.host}:${address?.port}`;

@@ -33,7 +33,7 @@ const MAX_NAMED = 3;
 export function listOf(names: readonly string[]): string {
   const shown = names.length > MAX_NAMED + 1 ? names.slice(0, MAX_NAMED) : [...names];
   if (shown.length < names.length) shown.push(`${names.length - shown.length} more`);
-  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+  return new Intl.ListFormat('en-GB').format(shown);
 }
 
 /** Lists the labels. Several no-ops would all read the same, so they are counted: 'x=1 and 2 no-ops'. */

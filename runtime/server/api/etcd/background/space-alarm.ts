@@ -7,7 +7,7 @@ import type { EtcdBackend, ServedSpace } from '../etcd-backend.ts';
 
 /** True while any member has a NOSPACE alarm. False after a restart, until the log has been replayed. */
 export async function hasNoSpace(node: EtcdBackend): Promise<boolean> {
-  if (node.status().hasRecovered === false) return false;
+  if (!node.status().hasRecovered) return false;
   const raised = decodeResult(await node.readLocal(encodeRequest({ kind: 'alarms' })));
   return raised?.kind === 'alarms' && raised.members.length > 0;
 }

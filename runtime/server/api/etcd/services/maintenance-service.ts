@@ -53,8 +53,9 @@ export class MaintenanceService {
    * until the log is replayed. No number is 0 that etcd never leaves at 0, because clients divide by them.
    */
   async status(_: rpc.StatusRequest, call: Call): Promise<rpc.StatusResponse> {
-    const { size, alarms, notes } =
-      this.#backend.status().hasRecovered === false ? unknownStore : await this.#store(call);
+    const { size, alarms, notes } = this.#backend.status().hasRecovered
+      ? await this.#store(call)
+      : unknownStore;
     const { leaderId, memberId, term, commitIndex, lastApplied, members, diskIsFull } =
       this.#backend.status();
     return create(rpc.StatusResponseSchema, {
@@ -71,7 +72,7 @@ export class MaintenanceService {
         ...(leaderId === null ? [etcdError('noLeader').rawMessage] : []),
         ...notes,
         ...alarms.map(alarmText),
-        ...(diskIsFull === true ? ['raftchart: the disk of this server is full'] : []),
+        ...(diskIsFull ? ['raftchart: the disk of this server is full'] : []),
       ],
       isLearner: members.some(({ id, isLearner }) => id === memberId && isLearner),
     });

@@ -77,7 +77,7 @@ export function servicesOn(
      */
     hasLostLeader: () => {
       const { leaderId, hasRecovered } = backend.status();
-      return leaderId === null && hasRecovered !== false;
+      return leaderId === null && hasRecovered;
     },
   };
 }

@@ -232,7 +232,7 @@ export class WatchService {
         return;
       } catch (thrown) {
         if (!isTemporary(thrown)) throw thrown;
-        if (this.#backend.status().hasRecovered === true) return;
+        if (this.#backend.status().hasRecovered) return;
       }
       await pause(RETRY_MS, signal);
     }

@@ -6,3 +6,11 @@ export const packageVersion = (): string => '0.5.0';
 
 /** The previous release. This build runs beside it, and refuses the members of any older one. */
 export const OLDEST_PEER_RELEASE = '0.5.0';
+
+export const isTooOldForPeer = (release: string): boolean =>
+  release.localeCompare(OLDEST_PEER_RELEASE, 'en', { numeric: true }) < 0;
+
+/** What to do about a member whose release is too old. */
+export const OLD_PEER_STEP =
+  `If a member is older than ${OLDEST_PEER_RELEASE}, upgrade all members to that release first, or stop them all ` +
+  'and start them with this one, which opens their data.';

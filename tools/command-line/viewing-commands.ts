@@ -54,7 +54,7 @@ export function upgradeCommand(): Command {
         'version, a day after its last server was upgraded. Releases without them cannot run after that.',
     )
     .addOption(new Option('--now', 'raise the store version and the cluster version now').conflicts('hold'))
-    .option('--hold', 'do not raise them until --now is given or the first user is added')
+    .option('--hold', 'do not raise them until --now is given')
     .option('--timeout <seconds>', 'request timeout per server', seconds, 10)
     .exitOverride()
     .action(async ({ now, hold, timeout, ...flags }: UpgradeFlags) => {

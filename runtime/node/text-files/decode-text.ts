@@ -84,5 +84,6 @@ const firstNonText = (text: string, isValid: boolean) =>
 
 const notText = (line: number) =>
   new NotTextError(
-    `line ${line} is not UTF-8 text. Save the file as UTF-8, or unpack it if it is an archive, such as zip or tar`,
+    `line ${line} is not UTF-8 text. Save the file as UTF-8, or unpack it if it is an archive, such as zip or tar. ` +
+      'If a crash has cut it off there, delete that line',
   );

@@ -97,8 +97,9 @@ function asTrustAnchor({ raw }: X509Certificate): string {
 function readRevoked(path: string): readonly RevocationList[] {
   try {
     const file = readFileSync(path);
-    if (OPEN_BLOCK.test(textOf(file))) throw new Error('its last PEM block has no end');
-    return revocationListsIn(file);
+    const text = textOf(file);
+    if (OPEN_BLOCK.test(text)) throw new Error('its last PEM block has no end');
+    return revocationListsIn(encodingOf(file) === 'utf-8' ? file : Buffer.from(text));
   } catch (cause) {
     throw new InvalidOptionsError(
       `Cannot use the revocation list ${path}: ${messageOf(cause)}. Name a readable CRL in PEM or DER.`,

@@ -28,7 +28,8 @@ interface DerValue {
 export function revocationListsIn(file: Buffer): readonly RevocationList[] {
   const blocks = [...file.toString('latin1').matchAll(/-----BEGIN X509 CRL-----([^-]+)-----END/g)];
   const parts = blocks.length === 0 ? [file] : blocks.map(([, text = '']) => Buffer.from(text, 'base64'));
-  const lists = parts.flatMap(valuesIn).map(listIn);
+  // A file may be padded with zeros.
+  const lists = parts.flatMap(valuesIn).flatMap((value) => (value.tag === 0 ? [] : listIn(value)));
   if (lists.length < parts.length) throw notAList();
   return lists;
 }

@@ -1,9 +1,10 @@
 /** The problems that the transport reports to `onProblem`, and their deduplication. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
+import { OLD_PEER_STEP } from '../../base/package-version.ts';
 import type { NodeProblem } from '../../raft/node-problem.ts';
 import type { InvalidFrame } from '../../raft/transport/message-frame.ts';
-import { type HandshakeRejection, OLD_PEER_STEP } from './handshake.ts';
+import type { HandshakeRejection } from './handshake.ts';
 
 export interface TransportProblem {
   readonly kind:

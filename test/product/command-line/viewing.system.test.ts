@@ -1,8 +1,9 @@
 /** The commands that show the state of a cluster, run as separate processes. */
 
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { repository } from '../../../tools/build/repository.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { RaftchartProcess, run } from './raftchart-process.ts';
 
@@ -113,25 +114,25 @@ describe('raftchart top', () => {
 });
 
 describe('raftchart trace', () => {
+  const [life, boot = ''] = readFileSync(
+    join(repository, 'test/tools/trace/released/n1.ndjson'),
+    'utf8',
+  ).split('\n');
   const step = (number: number) =>
     JSON.stringify({
-      tick: number,
-      what: 'step',
-      server: 'n1',
-      event: 'ClientRead 1+1',
-      role: 'follower.hearing',
-      term: 1,
-      vote: null,
-      last: 0,
-      commit: 0,
-      sent: [],
+      ...JSON.parse(boot),
+      step: number,
+      event: { type: 'HeartbeatRequested' },
+      orders: [],
+      after: {},
     });
+  const start = `${life}\n${boot}\n`;
 
   it('draws a file within the given bounds, and rejects one that is not a trace', async () => {
     const directory = newDirectory();
     const [good, bad] = [join(directory, 'good'), join(directory, 'bad')] as const;
-    writeFileSync(good, `${step(7)}\n`);
-    writeFileSync(bad, `${step(7)}\nand so on\n`);
+    writeFileSync(good, start);
+    writeFileSync(bad, `${start}and so on\n`);
 
     const [drawing, rejection, width] = await Promise.all([
       run('trace', good, '--width', '40'),
@@ -142,17 +143,17 @@ describe('raftchart trace', () => {
     expect(drawing.stdout.split('\n').slice(1)).toEqual([
       '',
       '   step    seconds  n1',
-      '      1      0.007  ◆  ClientRead 1+1  …',
+      '      1      0.000  □  starts  ⇒ follow…',
       '',
     ]);
-    expect(rejection.stderr).toContain(`raftchart: Cannot draw ${bad}:2: this is not JSON: `);
+    expect(rejection.stderr).toContain(`raftchart: Cannot draw ${bad}:3: this is not JSON: `);
     expect(width.stderr).toContain('"all" is not a whole number of at least 20.');
     expect([drawing.code, rejection.code, width.code]).toEqual([0, 1, 2]);
   });
 
   it('ends silently when its output is no longer read', async () => {
     const path = join(newDirectory(), 'long');
-    writeFileSync(path, Array.from({ length: 20_000 }, (_, number) => `${step(number)}\n`).join(''));
+    writeFileSync(path, start + Array.from({ length: 20_000 }, (_, at) => `${step(at + 1)}\n`).join(''));
 
     const command = new RaftchartProcess(['trace', path]);
     await command.until(() => command.stdout !== '');

@@ -1,6 +1,7 @@
 /** `raftchart upgrade`: shows the store version, and raises it or holds it back, with the cluster version. */
 
 import { z } from 'zod';
+import { isTooOldForPeer, OLD_PEER_STEP } from '../../../runtime/base/package-version.ts';
 import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { ClientSettings } from '../../../runtime/server/command-line/client/client-settings.ts';
 import { ClusterClient, tryEndpoints } from '../../../runtime/server/command-line/client/cluster-client.ts';
@@ -63,6 +64,9 @@ export function linesOf(report: Report): readonly string[] {
 
 function nextLines(report: Report): readonly string[] {
   const { version, supported, delayMs, members, clusterVersion, latestClusterVersion } = report;
+  const refused = members.filter(({ build }) => build !== null && isTooOldForPeer(build));
+  // The versions of a server that is cut off from its cluster say nothing.
+  if (refused.length > 0) return [`This release refuses ${namesOf(refused)}. ${OLD_PEER_STEP}`];
   const lines = version < supported ? [nextText('Store version', supported, delayMs, members)] : [];
   const builds = members.map((each) => ({
     ...each,
@@ -74,11 +78,12 @@ function nextLines(report: Report): readonly string[] {
   return lines.length > 0 ? lines : ['No later version is known.'];
 }
 
+const namesOf = (some: readonly Member[]) => some.map(({ id }) => id).join(', ');
+
 const rowOf = ({ id, supported, build }: Member): readonly string[] =>
   build === null ? [id, 'no answer', ''] : [id, build, `store version ${supported}`];
 
 function nextText(kind: string, next: number, delayMs: number, members: readonly Member[]): string {
-  const namesOf = (some: readonly Member[]) => some.map(({ id }) => id).join(', ');
   const older = members.filter(({ supported }) => supported > 0 && supported < next);
   const silent = members.filter(({ supported }) => supported === 0);
   const steps = [

@@ -4,10 +4,9 @@
  */
 
 import type { MemberAddress, NodeId, PeerMessage } from '../../../../generated/vocabulary.ts';
-import { OLDEST_PEER_RELEASE, packageVersion } from '../../../base/package-version.ts';
+import { isTooOldForPeer, OLD_PEER_STEP, packageVersion } from '../../../base/package-version.ts';
 import type { Clock, RunningTimer } from '../../../raft/clock/clock.ts';
 import type { Transport, TransportEvents } from '../../../raft/transport/transport.ts';
-import { OLD_PEER_STEP } from '../../transport/handshake.ts';
 import type { TransportProblem } from '../../transport/transport-problem.ts';
 
 const RETRY_MS = 1000;
@@ -93,7 +92,7 @@ export class ReleaseGate implements Transport {
     const release = await releaseOf(peer);
     if (this.#checks.get(peer) !== check) return;
     if (release === null) check.retry = clock.startTimer(RETRY_MS, () => void this.#check(peer, events));
-    else if (isOlder(release, OLDEST_PEER_RELEASE)) {
+    else if (isTooOldForPeer(release)) {
       check.isRefused = true;
       events.onReachable(peer, false);
       const detail = `${peer} is refused: it runs raftchart ${release}, and this server runs ${packageVersion()}.`;
@@ -101,5 +100,3 @@ export class ReleaseGate implements Transport {
     }
   }
 }
-
-const isOlder = (release: string, other: string) => release.localeCompare(other, 'en', { numeric: true }) < 0;

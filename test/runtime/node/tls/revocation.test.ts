@@ -84,10 +84,19 @@ it('an indirect list revokes the certificates of another issuer', async () => {
   expect(await servesAnn(address)).toBe(false);
 });
 
-it('every list counts in a file of concatenated DER lists', async () => {
+it('every list counts in a file of concatenated DER lists, which may be padded', async () => {
   const lists = [revocationList(nameOf(root.name), []), revocationList(nameOf(middle.name), [ann])];
 
-  const { address } = await serverWith(Buffer.concat(lists));
+  const { address } = await serverWith(Buffer.concat([...lists, Buffer.alloc(8)]));
+
+  expect(await servesAnn(address)).toBe(false);
+});
+
+it('a list in PEM may be saved as UTF-16', async () => {
+  const list = revocationList(nameOf(middle.name), [ann]).toString('base64');
+  const text = `\ufeff-----BEGIN X509 CRL-----\r\n${list}\r\n-----END X509 CRL-----\r\n`;
+
+  const { address } = await serverWith(Buffer.from(text, 'utf16le'));
 
   expect(await servesAnn(address)).toBe(false);
 });

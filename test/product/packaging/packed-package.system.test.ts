@@ -34,7 +34,7 @@ afterAll(() => packed.remove());
 
 it('is compiled when it is packed, and not by an install in the repository', () => {
   expect(compiledByInstalls).toEqual([]);
-  expect(packed.files().map(({ path }) => path)).toContain(join('dist', 'runtime', 'index.js'));
+  expect(packed.files().map(({ path }) => path)).toContain(join('dist', 'bundle', 'raftchart.js'));
 });
 
 it('exports the library and its part for Node', () => {

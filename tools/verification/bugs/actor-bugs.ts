@@ -10,10 +10,9 @@ export const actorBugs: readonly KnownBug[] = [
     name: 'a worker runs the tasks that a higher version of its chart has written',
     why: 'It takes cents for euros.',
     simulation: { mode: 'actors', check: 'money', firstSeed: 7 },
-    changes: [
-      { path: 'runtime/actors/task-queue.ts', from: '(task.version ?? 1) <= version', to: 'true' },
-      { path: runner, from: 'work.version ?? 1, `run', to: '1, `run' },
-    ],
+    path: 'runtime/actors/task-queue.ts',
+    from: '(task.version ?? 1) <= version',
+    to: 'true',
   },
   {
     id: 'data-not-migrated',

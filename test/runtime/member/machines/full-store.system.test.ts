@@ -81,7 +81,7 @@ describe('after a burst of tiny jobs has filled the store', () => {
     expect((await cluster.until(state.running.entries())).size).toBe(153);
   });
 
-  it('logged calls get no reserve, because released members replay them without one', async () => {
+  it('logged calls get no reserve, because they had none when they were written', async () => {
     const { burst, commands } = await start(4);
     await burst(ids(400), commands.add);
 

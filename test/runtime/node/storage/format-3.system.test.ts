@@ -3,10 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { inflateSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { FIRST_CLUSTER_VERSION } from '../../../../runtime/node/cluster/cluster-version.ts';
+import { formatsOf } from '../../../../runtime/node/storage/format-version.ts';
 import { VOTE_FILE } from '../../../../runtime/node/system/file-system.ts';
 import { entries, legible, vote, voting } from './entries.ts';
 import { MemoryDisk } from './memory-disk.ts';
 import { type Files, storageIn } from './storage-directory.ts';
+
+const VOTE_FORMAT = formatsOf(FIRST_CLUSTER_VERSION).vote;
 
 const segmentBytes = 8192;
 
@@ -57,7 +61,7 @@ describe.each(directories)('a directory of version 3 with $name', (directory) =>
     await storage.close();
 
     expect(found).toEqual(directory.found);
-    expect(voteVersions(memory.files())).toEqual([4, 4]);
+    expect(voteVersions(memory.files())).toEqual([VOTE_FORMAT, VOTE_FORMAT]);
     const more = legible({ ...vote(currentTerm + 1, 'n3'), log: added }) as typeof directory.found;
     expect(await foundIn(memory.files())).toEqual({
       ...directory.found,
@@ -83,7 +87,7 @@ describe.each(directories)('a directory of version 3 with $name', (directory) =>
       expect(await foundIn(files), place).toEqual(directory.found);
       const isOldLog = logOf(files).every(([name, bytes]) => old.get(name)?.equals(bytes));
       // A release with format 3 rejects the directory only if both copies have the new version.
-      if (!isOldLog) expect(voteVersions(files), place).toEqual([4, 4]);
+      if (!isOldLog) expect(voteVersions(files), place).toEqual([VOTE_FORMAT, VOTE_FORMAT]);
     }
     expect(moments.length).toBeGreaterThan(10);
   });

@@ -21,7 +21,7 @@ import {
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../../../runtime/store/requests.ts';
-import { localBackend } from '../../../../tools/verification/fuzz/targets/local-backend.ts';
+import { localBackend } from '../../../../tools/verification/fuzz/local-backend.ts';
 import { put } from '../../store/kv-driver.ts';
 import { FakeNode, n1 } from './fake-node.ts';
 import { post } from './served.ts';

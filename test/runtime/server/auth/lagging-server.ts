@@ -13,7 +13,7 @@ import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import type { AuthChange, KvCommand } from '../../../../runtime/store/requests.ts';
-import { localBackend } from '../../../../tools/verification/fuzz/targets/local-backend.ts';
+import { localBackend } from '../../../../tools/verification/fuzz/local-backend.ts';
 import { key } from '../../store/kv-driver.ts';
 import { FakeNode, n1 } from '../api/fake-node.ts';
 

@@ -15,8 +15,8 @@ import {
   RangeRequestSchema,
 } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import { machineAt } from '../key-value-requests.ts';
+import { localBackend } from '../local-backend.ts';
 import { type FuzzTarget, mustHold, type Verdict } from '../target.ts';
-import { localBackend } from './local-backend.ts';
 
 const MAX_REQUEST_BYTES = 64 * 1024;
 

@@ -1,7 +1,7 @@
 /** A backend of the etcd API without Raft: the only member, which applies commands at once. */
 
-import type { EtcdBackend, ServedNodeStatus } from '../../../../runtime/server/api/etcd/etcd-backend.ts';
-import type { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
+import type { EtcdBackend, ServedNodeStatus } from '../../../runtime/server/api/etcd/etcd-backend.ts';
+import type { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 
 const status: ServedNodeStatus = {
   clusterId: 2n ** 64n - 1n,

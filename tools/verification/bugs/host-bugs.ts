@@ -201,7 +201,7 @@ const lifeBugs: readonly KnownBug[] = [
     why: 'A loss of hosts that the directory survives takes all locks and maps with it.',
     simulation: { mode: 'tables', check: 'life', firstSeed: 7 },
     path: `${planner}/shared-group.ts`,
-    from: '!canFollow(view)',
+    from: "!hasSharedQuorum(view, (host) => view.healthOf(host) !== 'lost')",
     to: 'true',
   },
   {

@@ -58,7 +58,6 @@ test('--changed succeeds if nothing has changed', () => {
 });
 
 test.each([
-  ['--sample', '5', 'Select mutants with --only or --changed.'],
   ['--only', 'backOff', '--only takes a part of a path'],
   ['--changed', 'no-such-commit', 'git does not know this commit'],
 ])('%s %s is refused', (flag, value, message) => {

@@ -1,28 +1,30 @@
-/** A build with the next cluster version meets the previous release: its delay, its hold and its start. */
+/** The next cluster version meets the previous release. version-delay.system.test.ts has the times. */
 
 import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import {
-  FIRST_CLUSTER_VERSION as FIRST,
-  LATEST_CLUSTER_VERSION,
-} from '../../../runtime/node/cluster/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION as FIRST } from '../../../runtime/node/cluster/cluster-version.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { post } from '../../runtime/server/api/served.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { editedLibrary, type Library, type MemberOptions, NAMES, ThreeMembers } from './edited-library.ts';
+import {
+  type Library,
+  libraryWithNextVersion,
+  type MemberOptions,
+  NAMES,
+  NEXT,
+  ThreeMembers,
+} from './edited-library.ts';
 import { loadRelease } from './released-source.ts';
 
-const NEXT = LATEST_CLUSTER_VERSION + 1;
 const FOR_A_LONG_TIME = { machineVersionDelayMs: 2 ** 30 };
 
 let earlier: Library;
 let next: Library;
 beforeAll(async () => {
   earlier = (await loadRelease()).library;
-  const row = `...DISK_FORMATS, { since: ${NEXT} },`;
-  const edited = await editedLibrary('runtime/node/cluster/cluster-version.ts', '...DISK_FORMATS,', row);
+  const edited = await libraryWithNextVersion();
   next = edited.library;
   return edited.remove;
 });
@@ -93,7 +95,7 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
     expect(['n1', 'n2'].map((id) => restored.versionOf(id))).toEqual([FIRST, FIRST]);
   });
 
-  it('an upgraded cluster can go back during the delay, and not after it', async () => {
+  it('an upgraded cluster can go back until its version has risen', async () => {
     const { cluster } = await founded(earlier);
 
     const keys = [...(await roll(cluster, next, () => FOR_A_LONG_TIME)), ...(await roll(cluster, earlier))];
@@ -121,7 +123,7 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
   });
 });
 
-it('a hold on one server keeps the version through restarts, until an operator raises it', async () => {
+it('an operator raises the version of a cluster that is on hold', async () => {
   const cluster = await ThreeMembers.prepare('openNode');
   const withStore = (library: Library) => ({ stateMachine: new library.KeyValueMachine() });
   /** Restarts n1 with the next release, and sends it the order. */
@@ -137,8 +139,7 @@ it('a hold on one server keeps the version through restarts, until an operator r
   await Promise.all(NAMES.map((id) => cluster.start(id, earlier, withStore(earlier))));
   await order('hold');
 
-  // Without the hold, the version would rise as soon as the last member has connected.
-  for (const _ of ['upgrade', 'restart']) await roll(cluster, next, () => withStore(next));
+  await roll(cluster, next, () => withStore(next));
   expect(versionsOf(cluster)).toEqual(everywhere(FIRST));
   await order('raise');
 

@@ -4,6 +4,12 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type * as present from '../../../runtime/entry-points/node.ts';
+import {
+  type ClusterVersion,
+  LATEST_CLUSTER_VERSION,
+} from '../../../runtime/node/cluster/cluster-version.ts';
+import type { MachineVersions } from '../../../runtime/node/data-directory/versions/machine-versions.ts';
+import type { VersionFile } from '../../../runtime/node/data-directory/versions/version-file.ts';
 import { clusterVersionOf } from '../../../runtime/node/storage/format-version.ts';
 import { repository } from '../../../tools/build/repository.ts';
 import { bundleProgram, NODE_ENTRY_POINT } from '../../../tools/verification/torture/released-program.ts';
@@ -15,6 +21,17 @@ export type MemberKind = 'openNode' | 'openHost';
 export type MemberOptions = Partial<present.OpenNodeOptions & present.OpenHostOptions>;
 type Member = present.RaftNode | present.RaftHost;
 
+const LIBRARY = `export * from './${NODE_ENTRY_POINT}';
+export { ClusterVersion } from './runtime/node/cluster/cluster-version.ts';
+export { MachineVersions } from './runtime/node/data-directory/versions/machine-versions.ts';
+export { VersionFile } from './runtime/node/data-directory/versions/version-file.ts';`;
+
+interface Versions {
+  readonly ClusterVersion: typeof ClusterVersion;
+  readonly MachineVersions: typeof MachineVersions;
+  readonly VersionFile: typeof VersionFile;
+}
+
 /** Bundles this checkout with one edit. Call `remove` when the last test has used it. */
 export async function editedLibrary(path: string, text: string, replacement: string) {
   const edited = new SpecFixture();
@@ -24,9 +41,19 @@ export async function editedLibrary(path: string, text: string, replacement: str
       filter: (file) => !file.endsWith('tsconfig.json'),
     });
   edited.plant(path, text, replacement);
-  const library: Library = await import(await bundleProgram(edited.root, NODE_ENTRY_POINT));
+  edited.write({ 'library.ts': LIBRARY });
+  const library: Library & Versions = await import(await bundleProgram(edited.root, 'library.ts'));
   return { library, remove: () => edited.remove() };
 }
+
+export const NEXT = LATEST_CLUSTER_VERSION + 1;
+
+export const libraryWithNextVersion = () =>
+  editedLibrary(
+    'runtime/node/cluster/cluster-version.ts',
+    '...DISK_FORMATS,',
+    `...DISK_FORMATS, { since: ${NEXT} },`,
+  );
 
 export const NAMES = ['n1', 'n2', 'n3'];
 

@@ -53,7 +53,7 @@ export const historyBugs: readonly KnownBug[] = [
     id: 'forced-beside-sibling',
     name: 'a server is forced although it has met one that was forced from the same data',
     why: 'With the option in shared settings, each member becomes a cluster.',
-    simulation: { mode: 'histories', check: 'second cluster', firstSeed: 39 },
+    simulation: { mode: 'histories', check: 'second cluster', firstSeed: 44 },
     path: 'spec/rules/admission.ts',
     from: "if (peer.history?.origin !== 'forced') return false;",
     to: 'if (peer.name !== null) return false;',

@@ -7,7 +7,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'cut-log-accepted',
     name: 'a log that was cut short is taken for a torn write',
     why: 'The server serves a part of its data, without a word.',
-    simulation: { mode: 'tables', check: 'storage', firstSeed: 9 },
+    simulation: { mode: 'tables', check: 'storage', firstSeed: 44 },
     changes: [
       { path: 'runtime/node/storage/log/log-replay.ts', from: 'bytes.length < segmentBytes', to: 'false' },
       {

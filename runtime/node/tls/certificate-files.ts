@@ -97,9 +97,9 @@ function asTrustAnchor({ raw }: X509Certificate): string {
 function readRevoked(path: string): readonly RevocationList[] {
   try {
     const file = readFileSync(path);
-    const text = textOf(file);
-    if (OPEN_BLOCK.test(text)) throw new Error('its last PEM block has no end');
-    return revocationListsIn(encodingOf(file) === 'utf-8' ? file : Buffer.from(text));
+    if (encodingOf(file) !== 'utf-8') throw new Error('it is in UTF-16. Save it as UTF-8');
+    if (OPEN_BLOCK.test(textOf(file))) throw new Error('its last PEM block has no end');
+    return revocationListsIn(file);
   } catch (cause) {
     throw new InvalidOptionsError(
       `Cannot use the revocation list ${path}: ${messageOf(cause)}. Name a readable CRL in PEM or DER.`,

@@ -27,6 +27,9 @@ interface DerValue {
 /** `file` has one or more lists, all in DER or all in PEM. Throws if it has anything else. */
 export function revocationListsIn(file: Buffer): readonly RevocationList[] {
   const blocks = [...file.toString('latin1').matchAll(/-----BEGIN X509 CRL-----([^-]+)-----END/g)];
+  // DER and UTF-16 have such bytes. A list in either would be skipped, like the text around PEM blocks.
+  if (blocks.length > 0 && file.some((byte) => byte <= INTEGER))
+    throw new Error('it mixes PEM with DER or UTF-16. Convert all its lists to PEM, and save them as UTF-8');
   const parts = blocks.length === 0 ? [file] : blocks.map(([, text = '']) => Buffer.from(text, 'base64'));
   // A file may be padded with zeros.
   const lists = parts.flatMap(valuesIn).flatMap((value) => (value.tag === 0 ? [] : listIn(value)));

@@ -30,7 +30,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'gaps-fill-quota',
     name: 'the gaps between values count towards the quota',
     why: 'A store whose values are overwritten stays full although it has room.',
-    simulation: { mode: 'tables', check: 'space', firstSeed: 332 },
+    simulation: { mode: 'tables', check: 'space', firstSeed: 337 },
     changes: [
       {
         path: 'runtime/member/store-quota.ts',

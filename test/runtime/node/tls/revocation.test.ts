@@ -92,13 +92,13 @@ it('every list counts in a file of concatenated DER lists, which may be padded',
   expect(await servesAnn(address)).toBe(false);
 });
 
-it('a list in PEM may be saved as UTF-16', async () => {
-  const list = revocationList(nameOf(middle.name), [ann]).toString('base64');
-  const text = `\ufeff-----BEGIN X509 CRL-----\r\n${list}\r\n-----END X509 CRL-----\r\n`;
+it('a file is refused if it mixes the formats of its lists, or is in UTF-16', async () => {
+  const der = revocationList(nameOf(middle.name), [ann]);
+  const text = `-----BEGIN X509 CRL-----\r\n${der.toString('base64')}\r\n-----END X509 CRL-----\r\n`;
+  const [pem, wide] = [Buffer.from(text), Buffer.from(`\ufeff${text}`, 'utf16le')];
 
-  const { address } = await serverWith(Buffer.from(text, 'utf16le'));
-
-  expect(await servesAnn(address)).toBe(false);
+  for (const parts of [[pem, der], [der, pem], [pem, wide], [wide, pem], [wide]])
+    await expect(serverWith(Buffer.concat(parts))).rejects.toThrow(/mixes PEM with|is in UTF-16/);
 });
 
 it('a certificate stays revoked while the file ends inside its list', async () => {

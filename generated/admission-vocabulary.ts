@@ -3,14 +3,14 @@
 
 export type * from '../spec/admission.ts';
 export {
-  abstains,
+  campaignBarOf,
   cardOf,
   descendsFrom,
   hasHistory,
   isSuccessor,
-  mayCampaign,
   NO_ID,
   phaseOf,
   plansAgree,
+  startState,
   takesMessage,
 } from '../spec/rules/cards.ts';

@@ -6,8 +6,8 @@
  * with the same hash.
  */
 export const chartDigests = {
-  admission: 'dc6a901c',
+  admission: '65a1813a',
   lockRequest: '311a15d1',
   migration: '361978a7',
-  server: 'a71b56c5',
+  server: '50a71946',
 };

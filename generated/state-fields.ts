@@ -95,6 +95,15 @@ const LogEntry: FieldType = {
   },
 };
 
+const CampaignBar: FieldType = {
+  kind: 'record',
+  name: 'CampaignBar',
+  fields: {
+    reason: { kind: 'choice', values: ['awaitsFounders', 'lacksEntries', 'listensForPeers', 'metCluster'] },
+    peers: { kind: 'list', item: { kind: 'string', name: 'NodeId' } },
+  },
+};
+
 const PlacedConfiguration: FieldType = {
   kind: 'record',
   name: 'PlacedConfiguration',
@@ -184,6 +193,9 @@ export const stateFields = {
   machineIsBehind: { kind: 'boolean' },
   durableIndex: { kind: 'number', name: 'LogIndex' },
   leaderId: { kind: 'nullable', item: { kind: 'string', name: 'NodeId' } },
+  campaignBar: { kind: 'nullable', item: CampaignBar },
+  plannedVoters: { kind: 'number' },
+  awaitsOtherGroups: { kind: 'boolean' },
   diskIsFull: { kind: 'boolean' },
   diskIsSlow: { kind: 'boolean' },
   configuration: Configuration,
@@ -191,6 +203,7 @@ export const stateFields = {
   takingSnapshot: { kind: 'nullable', item: { kind: 'number', name: 'LogIndex' } },
   incomingSnapshot: { kind: 'nullable', item: IncomingSnapshot },
   appliedSinceSnapshot: AppliedSinceSnapshot,
+  nominatedTerm: { kind: 'number', name: 'Term' },
   receivedTransfer: { kind: 'nullable', item: ReceivedTransfer },
   transferBackoff: { kind: 'number' },
   mayHaveGrantedLease: { kind: 'boolean' },
@@ -206,6 +219,8 @@ export const stateFields = {
         nextIndex: { kind: 'number', name: 'LogIndex' },
         matchIndex: { kind: 'number', name: 'LogIndex' },
         confirmedRound: { kind: 'number' },
+        promiseMs: { kind: 'number' },
+        promiseYields: { kind: 'boolean' },
         session: { kind: 'number' },
         inFlight: {
           kind: 'list',

@@ -45,6 +45,8 @@ export type Refusal =
   | 'notLeader'
   /** The disk of this server is full. */
   | 'diskFull'
+  /** The data of a restore has not reached enough servers yet. */
+  | 'restoring'
   /** An earlier membership change is not finished. */
   | 'changeUnderWay'
   /** The leader has not committed an entry of its own term yet. */

@@ -171,6 +171,17 @@ export const admissionBranches: readonly Omit<Branch, 'number'>[] = [
   },
   {
     state: '',
+    on: 'RedialIntervalPassed',
+    guard: null,
+    target: null,
+    reenter: false,
+    actions: ['stopListening'],
+    looksAgain: false,
+    why: 'A peer of an earlier cluster would have dialled this server by now.',
+    citation: '',
+  },
+  {
+    state: '',
     on: 'ForceRequested',
     guard: null,
     target: 'forcing',

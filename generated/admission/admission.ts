@@ -7,6 +7,7 @@ import type {
   LossReported,
   PeerMet,
   PeersProbed,
+  RedialIntervalPassed,
   RemovalReported,
   ReplicationBegan,
   Started,
@@ -35,6 +36,7 @@ import {
   stopAsLost,
   stopAsRemoved,
   stopAsSuperseded,
+  stopListening,
 } from '../../spec/rules/admission.ts';
 import * as first from './numbers.ts';
 import type { Admission, StepEffects } from './role.ts';
@@ -145,6 +147,17 @@ export function admissionOnRemovalReported(
   }
   // The peer is of another history, or has an earlier configuration.
   effects.took(first.admissionOnRemovalReported + 2);
+  return false;
+}
+
+/** A peer of an earlier cluster would have dialled this server by now. */
+export function admissionOnRedialIntervalPassed(
+  admission: Admission,
+  _event: RedialIntervalPassed,
+  effects: StepEffects,
+): boolean {
+  effects.took(first.admissionOnRedialIntervalPassed);
+  stopListening(admission);
   return false;
 }
 

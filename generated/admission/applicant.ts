@@ -7,9 +7,11 @@ import {
   clusterExists,
   inheritDisks,
   isInvited,
+  knowsAllFounders,
   lacksRestore,
   leaderNamesHistory,
   learnHistory,
+  listensForPeers,
   noteData,
   peerAwaitsId,
   waitForMember,
@@ -17,7 +19,7 @@ import {
 } from '../../spec/rules/admission.ts';
 import { admissionOnPeerMet } from './admission.ts';
 import * as first from './numbers.ts';
-import type { Admission, StepEffects } from './role.ts';
+import type { Admission, Settling, StepEffects } from './role.ts';
 
 export function applicantOnReplicationBegan(
   admission: Admission,
@@ -83,15 +85,41 @@ export function applicantFreeOnPeerMet(admission: Admission, event: PeerMet, eff
   return admissionOnPeerMet(admission, event, effects);
 }
 
-/** No peer that responds has data. */
 export function applicantFreeProbingOnPeersProbed(
   admission: Admission,
   _event: PeersProbed,
   effects: StepEffects,
 ): boolean {
-  effects.took(first.applicantFreeProbingOnPeersProbed);
-  admission.role = 'applicant.free.founding';
+  // The server may have grown into a cluster, and lost its disk. It has nobody to ask.
+  if (listensForPeers(admission)) {
+    effects.took(first.applicantFreeProbingOnPeersProbed);
+    admission.role = 'applicant.free.listening';
+    return false;
+  }
+  // No peer that responds has data.
+  effects.took(first.applicantFreeProbingOnPeersProbed + 1);
+  admission.role = 'applicant.free.gathering';
   return false;
+}
+
+/** No member of an existing cluster has dialled. */
+export function applicantFreeListeningAlways(admission: Admission, effects: StepEffects): Settling {
+  if (!listensForPeers(admission)) {
+    effects.took(first.applicantFreeListeningAlways);
+    admission.role = 'applicant.free.founding';
+    return 'changed';
+  }
+  return 'at rest';
+}
+
+/** Each founder has recorded this disk in turn, and none has data that this server lacks. */
+export function applicantFreeGatheringAlways(admission: Admission, effects: StepEffects): Settling {
+  if (knowsAllFounders(admission)) {
+    effects.took(first.applicantFreeGatheringAlways);
+    admission.role = 'applicant.free.founding';
+    return 'changed';
+  }
+  return 'at rest';
 }
 
 export function applicantWaitingOnPeerMet(

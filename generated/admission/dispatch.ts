@@ -8,6 +8,7 @@ import type {
   LossReported,
   PeerMet,
   PeersProbed,
+  RedialIntervalPassed,
   RemovalReported,
   ReplicationBegan,
   Started,
@@ -18,6 +19,7 @@ import {
   admissionOnLossReported,
   admissionOnPeerMet,
   admissionOnPeersProbed,
+  admissionOnRedialIntervalPassed,
   admissionOnRemovalReported,
   admissionOnReplicationBegan,
   admissionOnStarted,
@@ -51,6 +53,8 @@ export function dispatch(
       return dispatchHistoryCommitted(admission, event, effects);
     case 'PeersProbed':
       return dispatchPeersProbed(admission, event, effects);
+    case 'RedialIntervalPassed':
+      return dispatchRedialIntervalPassed(admission, event, effects);
     case 'ForceRequested':
       return dispatchForceRequested(admission, event, effects);
     case 'LossReported':
@@ -79,16 +83,15 @@ function dispatchPeerMet(admission: Admission, event: PeerMet, effects: StepEffe
     case 'starting':
     case 'member':
       return admissionOnPeerMet(admission, event, effects);
-    case 'applicant.free.probing':
-    case 'applicant.free.founding':
-    case 'applicant.free.joining':
-      return applicantFreeOnPeerMet(admission, event, effects);
     case 'applicant.waiting':
       return applicantWaitingOnPeerMet(admission, event, effects);
     case 'forcing':
       return forcingOnPeerMet(admission, event, effects);
-    default:
+    case 'forced':
+    case 'refused':
       return false;
+    default:
+      return applicantFreeOnPeerMet(admission, event, effects);
   }
 }
 
@@ -140,6 +143,20 @@ function dispatchPeersProbed(admission: Admission, event: PeersProbed, effects: 
       return false;
     default:
       return admissionOnPeersProbed(admission, event, effects);
+  }
+}
+
+function dispatchRedialIntervalPassed(
+  admission: Admission,
+  event: RedialIntervalPassed,
+  effects: StepEffects,
+): boolean {
+  switch (admission.role) {
+    case 'forced':
+    case 'refused':
+      return false;
+    default:
+      return admissionOnRedialIntervalPassed(admission, event, effects);
   }
 }
 

@@ -7,6 +7,8 @@ import type { AdmissionEffects, AdmissionState } from '../../spec/admission.ts';
 export type AdmissionRole =
   | 'starting'
   | 'applicant.free.probing'
+  | 'applicant.free.listening'
+  | 'applicant.free.gathering'
   | 'applicant.free.founding'
   | 'applicant.free.joining'
   | 'applicant.waiting'
@@ -38,3 +40,9 @@ export interface StepEffects extends AdmissionEffects {
   /** Reports that the branch with this number is taken: see branches.ts. */
   took(branch: number): void;
 }
+
+/**
+ * The result of checking eventless transitions: none was enabled; one was taken that changed nothing, so
+ * checking again would never end; or one was taken that may have enabled another.
+ */
+export type Settling = 'at rest' | 'unchanged' | 'changed';

@@ -2,16 +2,19 @@
 // Do not edit: change the source and run `npm run generate`.
 
 import type { AdmissionEvent, AdmissionState } from '../../spec/admission.ts';
+import { ChartDoesNotSettle } from '../chart-does-not-settle.ts';
 import { dispatch } from './dispatch.ts';
 import type { Admission, AdmissionRole, StepEffects, Timeout } from './role.ts';
+import { settleOnce } from './settle.ts';
 
 /**
  * Enters the initial state and takes all eventless transitions. From now on the machine changes the given
  * state in place.
  */
-export function start(state: AdmissionState, _effects: StepEffects): Admission {
+export function start(state: AdmissionState, effects: StepEffects): Admission {
   const role: AdmissionRole = 'starting';
   const admission = Object.assign(state, { role });
+  settle(admission, effects);
   return admission;
 }
 
@@ -21,4 +24,14 @@ export function start(state: AdmissionState, _effects: StepEffects): Admission {
  */
 export function step(admission: Admission, event: AdmissionEvent | Timeout, effects: StepEffects): void {
   dispatch(admission, event, effects);
+  settle(admission, effects);
+}
+
+/** Takes eventless transitions, one after the other, until none is enabled. */
+function settle(admission: Admission, effects: StepEffects): void {
+  let round = 0;
+  while (settleOnce(admission, effects) === 'changed') {
+    round += 1;
+    if (round > 1000) throw new ChartDoesNotSettle('admission', admission.role, 'always');
+  }
 }

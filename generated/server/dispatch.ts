@@ -2,6 +2,8 @@
 // Do not edit: change the source and run `npm run generate`.
 
 import type {
+  CampaignAllowed,
+  CampaignBarred,
   ClientProposal,
   ClientRead,
   CompactionRequested,
@@ -16,6 +18,7 @@ import type {
   PeerGone,
   PeerUnreachable,
   ReconfigurationRequested,
+  RestoreProgressed,
   ServerEvent,
   SnapshotFailed,
   SnapshotSaved,
@@ -35,6 +38,7 @@ import type {
 import {
   candidateAfterElectionTimeout,
   candidateOnAppendEntriesRequest,
+  candidateOnCampaignBarred,
   candidateOnDiskFilled,
   candidateOnElectionRequested,
   candidateOnEntriesSaved,
@@ -61,6 +65,7 @@ import {
   followerOnPreVoteRequest,
   followerOnRequestVoteRequest,
   followerOnTimeoutNowRequest,
+  followerSilentOnCampaignAllowed,
 } from './follower.ts';
 import {
   leaderOnAppendEntriesRequest,
@@ -89,6 +94,7 @@ import {
 import {
   preCandidateAfterElectionTimeout,
   preCandidateOnAppendEntriesRequest,
+  preCandidateOnCampaignBarred,
   preCandidateOnDiskFilled,
   preCandidateOnElectionRequested,
   preCandidateOnInstallSnapshotRequest,
@@ -100,6 +106,8 @@ import {
 import type { ConnectedEffects, Server, Timeout } from './role.ts';
 import {
   serverOnAppendEntriesResponse,
+  serverOnCampaignAllowed,
+  serverOnCampaignBarred,
   serverOnClientProposal,
   serverOnClientRead,
   serverOnCompactionRequested,
@@ -116,6 +124,7 @@ import {
   serverOnPreVoteResponse,
   serverOnReconfigurationRequested,
   serverOnRequestVoteResponse,
+  serverOnRestoreProgressed,
   serverOnSnapshotFailed,
   serverOnSnapshotSaved,
   serverOnTimeoutNowRequest,
@@ -157,6 +166,12 @@ export function dispatch(server: Server, event: ServerEvent | Timeout, effects: 
       return dispatchEntriesApplied(server, event, effects);
     case 'MachineLagChanged':
       return dispatchMachineLagChanged(server, event, effects);
+    case 'CampaignBarred':
+      return dispatchCampaignBarred(server, event, effects);
+    case 'CampaignAllowed':
+      return dispatchCampaignAllowed(server, event, effects);
+    case 'RestoreProgressed':
+      return dispatchRestoreProgressed(server, event, effects);
     case 'DiskFilled':
       return dispatchDiskFilled(server, event, effects);
     case 'DiskFreed':
@@ -453,6 +468,44 @@ function dispatchMachineLagChanged(
       return false;
     default:
       return serverOnMachineLagChanged(server, event, effects);
+  }
+}
+
+function dispatchCampaignBarred(server: Server, event: CampaignBarred, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'preCandidate':
+      return preCandidateOnCampaignBarred(server, event, effects);
+    case 'candidate.volunteer':
+    case 'candidate.nominee':
+      return candidateOnCampaignBarred(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnCampaignBarred(server, event, effects);
+  }
+}
+
+function dispatchCampaignAllowed(server: Server, event: CampaignAllowed, effects: ConnectedEffects): boolean {
+  switch (server.role) {
+    case 'follower.silent':
+      return followerSilentOnCampaignAllowed(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnCampaignAllowed(server, event, effects);
+  }
+}
+
+function dispatchRestoreProgressed(
+  server: Server,
+  event: RestoreProgressed,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'halted':
+      return false;
+    default:
+      return serverOnRestoreProgressed(server, event, effects);
   }
 }
 

@@ -2,6 +2,8 @@
 // Do not edit: change the source and run `npm run generate`.
 
 import type {
+  CampaignAllowed,
+  CampaignBarred,
   ClientProposal,
   ClientRead,
   CompactionRequested,
@@ -15,6 +17,7 @@ import type {
   PeerGone,
   PeerUnreachable,
   ReconfigurationRequested,
+  RestoreProgressed,
   SnapshotFailed,
   SnapshotSaved,
   TransferRequested,
@@ -30,6 +33,7 @@ import type {
   TimeoutNowRequest,
 } from '../../spec/messages.ts';
 import { refuseOldLeader } from '../../spec/rules/append-entries.ts';
+import { allowCampaign, barCampaign } from '../../spec/rules/campaign-bar.ts';
 import { abandonProposalsInSnapshot, redirectToLeader } from '../../spec/rules/clients.ts';
 import {
   answerApplied,
@@ -67,6 +71,7 @@ import {
 import { oldLeaseMayBeInForce, waitOutOldLease } from '../../spec/rules/leases.ts';
 import { recordMachineLag } from '../../spec/rules/readiness.ts';
 import { notifyFollowersOfCompaction } from '../../spec/rules/replication.ts';
+import { holdsCommands, recordRestore, refuseUntilRestored } from '../../spec/rules/restored-voters.ts';
 import { adoptTerm, termIsNewer, termIsOlder } from '../../spec/rules/terms.ts';
 import { enterFollower, enterFollowerHearing, exitInsideServer } from './enter-exit.ts';
 import * as first from './numbers.ts';
@@ -82,7 +87,12 @@ export function serverAlways(server: Server, effects: ConnectedEffects): Settlin
     return 'changed';
   }
   // Each server takes its own snapshots, without asking the leader. (§7)
-  if (logIsLong(server) && snapshotIsPossible(server) && noFollowerReceivesSnapshot(server)) {
+  if (
+    logIsLong(server) &&
+    snapshotIsPossible(server) &&
+    noFollowerReceivesSnapshot(server) &&
+    !holdsCommands(server)
+  ) {
     effects.took(first.serverAlways + 1);
     takeSnapshot(server, undefined, effects);
     return 'changed';
@@ -255,16 +265,20 @@ export function serverOnInstallSnapshotResponse(
   return false;
 }
 
-/**
- * Only the leader accepts commands.
- * @paper §8
- */
+/** @paper Figure 2 */
 export function serverOnClientProposal(
   server: Server,
   event: ClientProposal,
   effects: ConnectedEffects,
 ): boolean {
-  effects.took(first.serverOnClientProposal);
+  // The loss of one server could still lose the command, or stop the restored group. (thesis §4.4)
+  if (holdsCommands(server)) {
+    effects.took(first.serverOnClientProposal);
+    refuseUntilRestored(server, event, effects);
+    return false;
+  }
+  // Only the leader accepts commands. (§8)
+  effects.took(first.serverOnClientProposal + 1);
   redirectToLeader(server, event, effects);
   return false;
 }
@@ -377,6 +391,48 @@ export function serverOnMachineLagChanged(
 }
 
 /**
+ * The server starts no election from now on.
+ * @paper §5.2
+ */
+export function serverOnCampaignBarred(
+  server: Server,
+  event: CampaignBarred,
+  effects: ConnectedEffects,
+): boolean {
+  effects.took(first.serverOnCampaignBarred);
+  barCampaign(server, event);
+  return false;
+}
+
+/**
+ * The server may start an election at its next timeout.
+ * @paper §5.2
+ */
+export function serverOnCampaignAllowed(
+  server: Server,
+  _event: CampaignAllowed,
+  effects: ConnectedEffects,
+): boolean {
+  effects.took(first.serverOnCampaignAllowed);
+  allowCampaign(server);
+  return false;
+}
+
+/**
+ * The server holds commands until the restored data is safe.
+ * @thesis §4.4
+ */
+export function serverOnRestoreProgressed(
+  server: Server,
+  event: RestoreProgressed,
+  effects: ConnectedEffects,
+): boolean {
+  effects.took(first.serverOnRestoreProgressed);
+  recordRestore(server, event);
+  return false;
+}
+
+/**
  * The disk accepts no entries until it has space again.
  * @paper Figure 2
  */
@@ -466,12 +522,12 @@ export function serverOnCompactionRequested(
     return false;
   }
   // An operator or a test requested a snapshot. (§7)
-  if (snapshotIsPossible(server)) {
+  if (snapshotIsPossible(server) && !holdsCommands(server)) {
     effects.took(first.serverOnCompactionRequested + 2);
     takeSnapshot(server, event, effects);
     return false;
   }
-  // A snapshot is in progress, or nothing was applied since the last one.
+  // A snapshot is in progress, nothing was applied since the last one, or a restore needs that.
   effects.took(first.serverOnCompactionRequested + 3);
   return false;
 }

@@ -84,6 +84,10 @@ export const admission = createMachine({
       },
       { description: 'The peer is of another history, or has an earlier configuration.' },
     ],
+    RedialIntervalPassed: {
+      description: 'A peer of an earlier cluster would have dialled this server by now.',
+      actions: ['stopListening'],
+    },
     ForceRequested: {
       description: 'A server that has not learned the id yet may have acknowledged data, too.',
       target: '#admission.forcing',
@@ -119,8 +123,9 @@ export const admission = createMachine({
             target: '#admission.applicant',
           },
           {
-            description: 'It has helped to found already.',
-            target: '#admission.applicant.free.founding',
+            description:
+              'It has followed or led already, but on a host perhaps only in a group of the application.',
+            target: '#admission.applicant.free.gathering',
           },
         ],
       },
@@ -185,14 +190,40 @@ export const admission = createMachine({
             probing: {
               description: 'Asks each peer for its card once, and takes part in no election.',
               on: {
-                PeersProbed: {
-                  description: 'No peer that responds has data.',
-                  target: '#admission.applicant.free.founding',
-                },
+                PeersProbed: [
+                  {
+                    description:
+                      'The server may have grown into a cluster, and lost its disk. It has nobody to ask.',
+                    guard: 'listensForPeers',
+                    target: '#admission.applicant.free.listening',
+                  },
+                  {
+                    description: 'No peer that responds has data.',
+                    target: '#admission.applicant.free.gathering',
+                  },
+                ],
+              },
+            },
+            listening: {
+              description: 'The only founder gives the peers that it may have had the time to dial it.',
+              always: {
+                description: 'No member of an existing cluster has dialled.',
+                guard: '!listensForPeers',
+                target: '#admission.applicant.free.founding',
+              },
+            },
+            gathering: {
+              description:
+                'Waits until it has met every founder. It takes part in no first election until then.',
+              always: {
+                description:
+                  'Each founder has recorded this disk in turn, and none has data that this server lacks.',
+                guard: 'knowsAllFounders',
+                target: '#admission.applicant.free.founding',
               },
             },
             founding: {
-              description: 'Any majority of the founders elects a leader, which draws the id.',
+              description: 'A majority of the founders elects a leader, which draws the id.',
             },
             joining: { description: 'Waits for a leader to send it the configuration.' },
           },

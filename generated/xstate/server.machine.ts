@@ -16,7 +16,7 @@ export const server = createMachine({
     },
     {
       description: 'Each server takes its own snapshots, without asking the leader. (§7)',
-      guard: 'logIsLong && snapshotIsPossible && noFollowerReceivesSnapshot',
+      guard: 'logIsLong && snapshotIsPossible && noFollowerReceivesSnapshot && !holdsCommands',
       actions: ['takeSnapshot'],
     },
     {
@@ -112,10 +112,18 @@ export const server = createMachine({
         description: 'The server no longer leads, or the answer belongs to an earlier session.',
       },
     ],
-    ClientProposal: {
-      description: 'Only the leader accepts commands. (§8)',
-      actions: ['redirectToLeader'],
-    },
+    ClientProposal: [
+      {
+        description:
+          'The loss of one server could still lose the command, or stop the restored group. (thesis §4.4)',
+        guard: 'holdsCommands',
+        actions: ['refuseUntilRestored'],
+      },
+      {
+        description: 'Only the leader accepts commands. (§8)',
+        actions: ['redirectToLeader'],
+      },
+    ],
     TimeoutNowRequest: [
       {
         description:
@@ -164,6 +172,18 @@ export const server = createMachine({
     MachineLagChanged: {
       description: 'The state machine has fallen behind, or has caught up.',
       actions: ['recordMachineLag'],
+    },
+    CampaignBarred: {
+      description: 'The server starts no election from now on. (§5.2)',
+      actions: ['barCampaign'],
+    },
+    CampaignAllowed: {
+      description: 'The server may start an election at its next timeout. (§5.2)',
+      actions: ['allowCampaign'],
+    },
+    RestoreProgressed: {
+      description: 'The server holds commands until the restored data is safe. (thesis §4.4)',
+      actions: ['recordRestore'],
     },
     DiskFilled: {
       description: 'The disk accepts no entries until it has space again.',
@@ -215,11 +235,12 @@ export const server = createMachine({
       },
       {
         description: 'An operator or a test requested a snapshot. (§7)',
-        guard: 'snapshotIsPossible',
+        guard: 'snapshotIsPossible && !holdsCommands',
         actions: ['takeSnapshot'],
       },
       {
-        description: 'A snapshot is in progress, or nothing was applied since the last one.',
+        description:
+          'A snapshot is in progress, nothing was applied since the last one, or a restore needs that.',
       },
     ],
     HeartbeatRequested: { description: 'Only a leader sends heartbeats.' },
@@ -246,12 +267,12 @@ export const server = createMachine({
           {
             description:
               'The leader has been silent for an election timeout. The server asks whether it could win an election. (§5.2, Figure 2)',
-            guard: 'mayBecomeCandidate && diskHasRoom',
+            guard: 'mayCampaign && mayBecomeCandidate && diskHasRoom',
             target: '#server.preCandidate',
           },
           {
             description:
-              'A server without a vote, or with a full disk, cannot lead. It keeps waiting for a leader. (§6, thesis §4.2.1)',
+              'A server that admission bars, has no vote, or has a full disk, cannot lead. It keeps waiting for a leader. (§6, thesis §4.2.1)',
             target: '#server.follower',
             reenter: true,
             actions: ['forgetLeader'],
@@ -358,11 +379,15 @@ export const server = createMachine({
         TimeoutNowRequest: {
           description:
             'The leader transfers leadership to this server, whose log is complete. (thesis §3.10)',
-          guard: 'termIsCurrent && isVoter && diskHasRoom && holdsLeadersLog',
+          guard: 'termIsCurrent && mayCampaign && isVoter && diskHasRoom && holdsLeadersLog',
           target: '#server.candidate.nominee',
-          actions: ['recordReceivedTransfer'],
+          actions: ['acceptNomination', 'recordReceivedTransfer'],
         },
         ElectionRequested: [
+          {
+            description: 'Admission bars this server from campaigning.',
+            guard: '!mayCampaign',
+          },
           {
             description:
               'An operator requested an election. With leases, it must not depose a working leader. (thesis §6.4.1)',
@@ -383,6 +408,14 @@ export const server = createMachine({
         silent: {
           description:
             'No leader has sent anything for the minimum election timeout, or since the start, or it has died.',
+          on: {
+            CampaignAllowed: {
+              description: 'The only voter has waited long enough. (§5.2)',
+              guard: 'isOnlyVoter && diskHasRoom',
+              target: '#server.preCandidate',
+              actions: ['allowCampaign'],
+            },
+          },
         },
         hearing: {
           description:
@@ -399,7 +432,7 @@ export const server = createMachine({
                 description:
                   'The leader seems to have died, and relies on no promise of this server. (thesis §6.4.1, §9.6)',
                 guard:
-                  'peerIsLeader && !mayOweLease && !isStillApplying && mayBecomeCandidate && diskHasRoom',
+                  'peerIsLeader && !mayOweLease && !isStillApplying && mayCampaign && mayBecomeCandidate && diskHasRoom',
                 target: '#server.preCandidate',
               },
               {
@@ -536,6 +569,11 @@ export const server = createMachine({
           target: '#server.follower',
           actions: ['handle the event again'],
         },
+        CampaignBarred: {
+          description: 'The server gives up its campaign. (§5.2)',
+          target: '#server.follower',
+          actions: ['barCampaign'],
+        },
         DiskFilled: {
           description: 'A server with a full disk cannot lead.',
           target: '#server.follower',
@@ -626,6 +664,11 @@ export const server = createMachine({
             actions: ['countOwnVote'],
           },
         ],
+        CampaignBarred: {
+          description: 'The server gives up its campaign. (§5.2)',
+          target: '#server.follower',
+          actions: ['barCampaign'],
+        },
         DiskFilled: {
           description: 'A server with a full disk cannot lead.',
           target: '#server.follower',
@@ -782,6 +825,12 @@ export const server = createMachine({
           actions: ['expireFollowerTimer'],
         },
         ClientProposal: [
+          {
+            description:
+              'The loss of one server could still lose the command, or stop the restored group. (thesis §4.4)',
+            guard: 'holdsCommands',
+            actions: ['refuseUntilRestored'],
+          },
           {
             description:
               'Too many bytes are uncommitted. The limit protects the memory of the leader and its followers.',

@@ -31,6 +31,13 @@ export const electionSafety: Guarantee = {
       paper: '§5.2',
       checkHistory: leaderIdIsTrue,
     },
+    {
+      id: 'I76',
+      name: 'a barred server does not campaign',
+      meaning: 'A server that admission bars is neither a pre-candidate nor a candidate.',
+      paper: '§5.2',
+      checkHistory: barredServerFollows,
+    },
   ],
 };
 
@@ -62,4 +69,10 @@ function leaderIdIsTrue({ id, role, state: { leaderId }, isLeader, term }: Recor
   if (leaderId !== null && leaderId !== term.leader)
     return `It follows ${leaderId}, which does not lead its term.`;
   return (leaderId === id) === isLeader ? null : `It is ${role}, but its leaderId is ${leaderId}.`;
+}
+
+/** Admission keeps two clusters from electing leaders of the same term, which this cluster cannot see. */
+function barredServerFollows({ role, state: { campaignBar } }: RecordedStep): string | null {
+  const isCampaigning = role.startsWith('preCandidate') || role.startsWith('candidate');
+  return campaignBar !== null && isCampaigning ? `It is ${role}, although it ${campaignBar.reason}.` : null;
 }

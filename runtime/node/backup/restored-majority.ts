@@ -27,7 +27,7 @@ export function awaitRestoredMajority({ files }: Environment, dataDir: string, h
     if (host.isStopped) return;
     if (![DIRECTORY, SHARED_GROUP].every((name) => host.nodeOf(name)?.majorityHasRestoredData))
       return void host.backgroundClock.startTimer(CHECK_MS, check);
-    host.isRestoring = false;
+    host.setRestoring(false);
     // Before any write, because a later start might wait for groups that have lost their hosts since.
     try {
       files.remove(path);
@@ -36,6 +36,6 @@ export function awaitRestoredMajority({ files }: Environment, dataDir: string, h
       // The next start waits again, until these groups have their leaders.
     }
   };
-  host.isRestoring = true;
+  host.setRestoring(true);
   check();
 }

@@ -14,7 +14,7 @@ import type { NodeProblem } from '../../raft/node-problem.ts';
 import { MAX_TIMER_MS, numericOptions } from '../../raft/option-ranges.ts';
 import { defaultTimers, type RaftNodeOptions } from '../../raft/raft-node-options.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
-import { openNodeIn } from '../open/open-node.ts';
+import { neverHadPeers, openNodeIn } from '../open/open-node.ts';
 import type { Environment } from '../system/environment.ts';
 import { systemEnvironment } from '../system/system-environment.ts';
 import { warnOfProblem } from '../transport/default-callbacks.ts';
@@ -167,6 +167,7 @@ export class TestCluster {
       id,
       dataDir: resolve('/', id),
       clusterToken: 'test',
+      ...{ [neverHadPeers]: true },
       peers: Object.fromEntries(this.ids.map((each) => [each, `${hostOf(each)}:2380`])),
       ...(merged.stateMachine && { stateMachine: inMemory(merged.stateMachine(id)) }),
       onLeader: (leaderId) => leaderId === id && this.#store.moveWatches(),

@@ -26,6 +26,8 @@ export interface TransportProblem {
     | 'unreachablePeer'
     /** The TLS handshake has failed, or only one of the two servers uses TLS. */
     | 'tlsFailed'
+    /** The cluster is new, and has no leader until this server has met the founders that `detail` names. */
+    | 'awaitsFounders'
     /** The peer has lost its data or came back with a stale copy, and is rejected. */
     | 'lostData'
     /**

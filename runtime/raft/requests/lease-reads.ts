@@ -6,10 +6,9 @@ import type { TimerLengths } from '../effects/chart-timers.ts';
 
 /**
  * With lease reads, a leader serves reads without a heartbeat round for almost an election timeout after
- * sending the last message that a majority acknowledged. This is safe only if this option and the election
- * timeout are the same on every server, if they are changed only while all servers are stopped, and if no
- * clock drifts by more than `clockDrift`. A suspended machine, whose clock stops, violates that bound.
- * @thesis §6.4.1
+ * sending the last message that a majority acknowledged. This is safe only if no clock drifts by more than
+ * `clockDrift`. A suspended machine, whose clock stops, violates that bound. Leases are used once all voters
+ * have this option. @thesis §6.4.1
  */
 export interface LeaseReads {
   /** The maximum relative clock drift of any server, from 0 to 0.5. */

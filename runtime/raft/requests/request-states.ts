@@ -1,6 +1,6 @@
 /** The states of a client's request, and the error that a timeout or a stop gives it in each. */
 
-import type { LogIndex } from '../../../generated/vocabulary.ts';
+import type { CampaignBar, LogIndex } from '../../../generated/vocabulary.ts';
 import { assert } from '../../base/assert.ts';
 import {
   NodeStoppedError,
@@ -231,6 +231,16 @@ const delays: Readonly<Partial<Record<RequestState, string>>> = {
   waitingToApply: 'This server did not catch up with the leader',
   querying: 'The state machine did not finish it',
 };
+
+/** Null unless the server has no leader because it waits for founders. */
+export function errorBeforeFounding(bar: CampaignBar | null = null): NoLeaderError | null {
+  return bar?.reason === 'awaitsFounders' ? new NoLeaderError(awaitedFoundersText(bar.peers)) : null;
+}
+
+export const awaitedFoundersText = (founders: readonly string[]) =>
+  `This new cluster has no leader yet: it is founded by all its founders, and this server has not met ` +
+  `${founders.join(', ')}. Start all of them, and check their addresses. To begin with fewer, give each ` +
+  'server a new data directory, and list only those.';
 
 export function timeoutOf({ state, kind }: ClientRequest, Timeout = RequestTimeoutError): RaftError {
   if (isUnsent(state)) {

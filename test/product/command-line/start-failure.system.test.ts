@@ -13,6 +13,7 @@ const settings: ServeSettings = {
   dataDir: '/data/n1',
   listenClients: [endpoint],
   listenLibrary: [],
+  hasPeerFlags: true,
   libraryPort: null,
   advertisedUrls: null,
   clientTls: null,

@@ -3,30 +3,23 @@
 import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import * as next from '../../../runtime/entry-points/node.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import { FIRST_CLUSTER_VERSION as FIRST } from '../../../runtime/node/cluster/cluster-version.ts';
+import {
+  FIRST_CLUSTER_VERSION as FIRST,
+  LATEST_CLUSTER_VERSION as NEXT,
+} from '../../../runtime/node/cluster/cluster-version.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { post } from '../../runtime/server/api/served.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import {
-  type Library,
-  libraryWithNextVersion,
-  type MemberOptions,
-  NAMES,
-  NEXT,
-  ThreeMembers,
-} from './edited-library.ts';
+import { type Library, type MemberOptions, NAMES, ThreeMembers } from './edited-library.ts';
 import { loadRelease } from './released-source.ts';
 
 const FOR_A_LONG_TIME = { machineVersionDelayMs: 2 ** 30 };
 
 let earlier: Library;
-let next: Library;
 beforeAll(async () => {
   earlier = (await loadRelease()).library;
-  const edited = await libraryWithNextVersion();
-  next = edited.library;
-  return edited.remove;
 });
 
 const versionsOf = (cluster: ThreeMembers) => NAMES.map((id) => cluster.versionOf(id));
@@ -52,8 +45,14 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
     return { cluster, first: first as NonNullable<typeof first> };
   }
 
+  async function twoFounders(): Promise<ThreeMembers> {
+    const cluster = await ThreeMembers.prepare(kind);
+    await Promise.all(['n1', 'n2'].map((id) => cluster.start(id, next, FOR_A_LONG_TIME)));
+    return cluster;
+  }
+
   it('a new cluster gets the next version without the delay, once all founders have started', async () => {
-    const { cluster } = await founded(next, FOR_A_LONG_TIME, ['n1', 'n2']);
+    const cluster = await twoFounders();
     expect(['n1', 'n2'].map((id) => cluster.versionOf(id))).toEqual([FIRST, FIRST]);
 
     await cluster.start('n3', next, FOR_A_LONG_TIME);
@@ -62,7 +61,7 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
   });
 
   it('a founder whose first start could not write version.json still has no delay', async () => {
-    const { cluster } = await founded(next, FOR_A_LONG_TIME, ['n1', 'n2']);
+    const cluster = await twoFounders();
     const obstacle = join(cluster.directoryOf('n3'), 'version.json');
     mkdirSync(obstacle, { recursive: true });
     await expect(cluster.start('n3', next, FOR_A_LONG_TIME)).rejects.toThrow(obstacle);
@@ -80,6 +79,16 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
 
     expect(await whenPossible(() => cluster.mapOn('n3').get('first'))).toBe(1);
     expect(versionsOf(cluster)).toEqual(everywhere(FIRST));
+  });
+
+  it('a cluster of the previous release goes on without a founder that has never run', async () => {
+    const { cluster } = await founded(earlier, {}, ['n1', 'n2']);
+
+    await Promise.all(['n1', 'n2'].map((id) => cluster.start(id, next)));
+
+    await whenPossible(() => cluster.mapOn('n1').set('second', 2));
+    await cluster.start('n3', next);
+    expect(await whenPossible(() => cluster.mapOn('n3').get('second'))).toBe(2);
   });
 
   it('a restored member does not start at the next version', async () => {
@@ -121,6 +130,22 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
     expect(await delayStartAfter(next)).toBe(firstMs);
     expect(await delayStartAfter(earlier, next)).toBeGreaterThan(firstMs);
   });
+});
+
+it('a change of the election timeout is refused until the version has risen', async () => {
+  const cluster = await ThreeMembers.prepare('openNode');
+  const [former, changed] = [600, 500].map((electionTimeoutMs) => ({ timers: { electionTimeoutMs } }));
+  await Promise.all(NAMES.map((id) => cluster.start(id, earlier, former)));
+  await whenPossible(() => cluster.mapOn('n1').set('first', 1));
+  await cluster.start('n1', next, former);
+
+  await expect(cluster.start('n1', next, changed)).rejects.toThrow(
+    /500 ms.*after.*600 ms.*cluster version 7/,
+  );
+
+  await roll(cluster, next, () => ({ ...former }));
+  await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(NEXT));
+  await cluster.start('n1', next, changed);
 });
 
 it('an operator raises the version of a cluster that is on hold', async () => {

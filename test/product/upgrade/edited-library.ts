@@ -4,10 +4,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type * as present from '../../../runtime/entry-points/node.ts';
-import {
-  type ClusterVersion,
-  LATEST_CLUSTER_VERSION,
-} from '../../../runtime/node/cluster/cluster-version.ts';
+import type { ClusterVersion } from '../../../runtime/node/cluster/cluster-version.ts';
 import type { MachineVersions } from '../../../runtime/node/data-directory/versions/machine-versions.ts';
 import type { VersionFile } from '../../../runtime/node/data-directory/versions/version-file.ts';
 import { clusterVersionOf } from '../../../runtime/node/storage/format-version.ts';
@@ -46,14 +43,9 @@ export async function editedLibrary(path: string, text: string, replacement: str
   return { library, remove: () => edited.remove() };
 }
 
-export const NEXT = LATEST_CLUSTER_VERSION + 1;
-
-export const libraryWithNextVersion = () =>
-  editedLibrary(
-    'runtime/node/cluster/cluster-version.ts',
-    '...DISK_FORMATS,',
-    `...DISK_FORMATS, { since: ${NEXT} },`,
-  );
+/** Supports only the cluster version of the previous release. */
+export const libraryWithFirstVersion = () =>
+  editedLibrary('runtime/node/cluster/cluster-version.ts', '...MESSAGE_LAYOUTS]', 'MESSAGE_LAYOUTS[0]]');
 
 export const NAMES = ['n1', 'n2', 'n3'];
 

@@ -4,10 +4,13 @@ import { beforeAll, expect, it } from 'vitest';
 import { OLDEST_PEER_RELEASE, packageVersion } from '../../../runtime/base/package-version.ts';
 import * as present from '../../../runtime/entry-points/node.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
-import { editedLibrary, type Library, ThreeMembers } from './edited-library.ts';
+import { editedLibrary, type Library, NAMES, ThreeMembers } from './edited-library.ts';
+import { loadRelease } from './released-source.ts';
 
 let old: Library;
+let earlier: Library;
 beforeAll(async () => {
+  earlier = (await loadRelease()).library;
   const edited = await editedLibrary(
     'runtime/base/package-version.ts',
     `=> '${packageVersion()}'`,
@@ -21,6 +24,9 @@ it.each(['openNode', 'openHost'] as const)(
   'a member of %s refuses an old peer with the next step, until that is upgraded',
   async (kind) => {
     const cluster = await ThreeMembers.prepare(kind);
+    await Promise.all(NAMES.map((id) => cluster.start(id, earlier)));
+    await whenPossible(() => cluster.mapOn('n1').set('plums', 0));
+    await Promise.all(NAMES.map((id) => cluster.stop(id)));
     const problems: present.TransportProblem[] = [];
     const reachable = new Map<string, boolean>();
     await cluster.start('n1', present, {

@@ -5,21 +5,22 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import {
   ClusterVersion,
   FIRST_CLUSTER_VERSION as FIRST,
+  LATEST_CLUSTER_VERSION as NEXT,
 } from '../../../runtime/node/cluster/cluster-version.ts';
 import { MachineVersions } from '../../../runtime/node/data-directory/versions/machine-versions.ts';
 import { VersionFile } from '../../../runtime/node/data-directory/versions/version-file.ts';
 import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { libraryWithNextVersion, NAMES, NEXT } from './edited-library.ts';
+import { libraryWithFirstVersion, NAMES } from './edited-library.ts';
 
 const DELAY_SECONDS = 100;
 
-const present = { ClusterVersion, MachineVersions, VersionFile };
-let next: typeof present;
+const next = { ClusterVersion, MachineVersions, VersionFile };
+let earlier: typeof next;
 beforeAll(async () => {
-  const edited = await libraryWithNextVersion();
-  next = edited.library;
+  const edited = await libraryWithFirstVersion();
+  earlier = edited.library;
   return edited.remove;
 });
 
@@ -31,7 +32,7 @@ class Cluster {
   readonly #versions: ClusterVersion[] = [];
 
   /** Starts a member, or restarts it. */
-  start(id: string, build: typeof present, hasReplayed = () => true): MachineVersions {
+  start(id: string, build: typeof next, hasReplayed = () => true): MachineVersions {
     this.stop(id);
     const clock = { ...systemEnvironment.clock, unixMs: () => Date.UTC(2027, 0) + this.#clock.nowMs() };
     const clusterVersion = new build.ClusterVersion();
@@ -69,7 +70,7 @@ class Cluster {
 
 function upgradedBut(last: string): Cluster {
   const cluster = new Cluster();
-  for (const id of NAMES) cluster.start(id, id === last ? present : next);
+  for (const id of NAMES) cluster.start(id, id === last ? earlier : next);
   return cluster;
 }
 
@@ -89,7 +90,7 @@ it('a rollback starts the delay anew', async () => {
   cluster.start('n3', next);
   await cluster.versionAfter(DELAY_SECONDS - 2);
 
-  cluster.start('n3', present);
+  cluster.start('n3', earlier);
   cluster.start('n3', next);
 
   expect(await cluster.versionAfter(DELAY_SECONDS - 2)).toBe(FIRST);
@@ -99,7 +100,7 @@ it('a rollback starts the delay anew', async () => {
 it.each(['before', 'after'])('a hold %s the upgrade of one member outlasts the delay', async (when) => {
   const cluster = upgradedBut('n3');
 
-  cluster.start('n3', when === 'before' ? present : next).hold();
+  cluster.start('n3', when === 'before' ? earlier : next).hold();
   cluster.start('n3', next);
 
   expect(await cluster.versionAfter(3 * DELAY_SECONDS)).toBe(FIRST);

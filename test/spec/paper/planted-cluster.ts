@@ -196,6 +196,8 @@ function plantFollowers(state: ServerState, { match = {}, next = {}, confirmed =
       matchIndex: matchIndex as LogIndex,
       nextIndex: (next[follower] ?? matchIndex + 1) as LogIndex,
       confirmedRound: confirmed[follower] ?? 0,
+      promiseMs: 0,
+      promiseYields: false,
       session: 1,
       snapshotIndex: 0 as LogIndex,
       snapshotOffset: 0,

@@ -28,12 +28,12 @@ function throughBytes(message: PeerMessage): unknown {
 /** One message of each kind. */
 const messages: readonly ServerMessage[] = [
   preVote({}),
-  requestVote({}),
+  { ...requestVote({}), isByOperator: false },
   preVoteResponse({ voteGranted: false }),
   preVoteResponse({ voteGranted: true }),
   requestVoteResponse({ voteGranted: false }),
   appendEntries({ leaseWish: 'no', isExpress: false, pieceNumber: 0 }),
-  accepted({ session: 1, isExpress: false, pieceNumber: 0 }),
+  accepted({ session: 1, isExpress: false, pieceNumber: 0, promiseMs: 0, promiseYields: false }),
 ];
 
 describe.each(messages)('$type', (message) => {

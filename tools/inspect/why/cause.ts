@@ -39,6 +39,9 @@ const environmentEvents = new Set([
   'DiskFilled',
   'DiskFreed',
   'MachineLagChanged',
+  'CampaignBarred',
+  'CampaignAllowed',
+  'RestoreProgressed',
   'PeerUnreachable',
   'PeerGone',
 ]);

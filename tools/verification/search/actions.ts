@@ -1,6 +1,6 @@
 /** The actions of the random search. A run is a list of actions, so any part of it can be replayed. */
 
-import type { ServerEvent } from '../../../generated/vocabulary.ts';
+import type { LeaseLimits, ServerEvent } from '../../../generated/vocabulary.ts';
 
 /** A bit mask of the components of a server that are slow. Their work completes in a later action. */
 export type Slowness = number;
@@ -46,9 +46,15 @@ export type ServerAction =
   | (OfServer & { readonly kind: 'timer'; readonly timer: number })
   /**
    * A power failure and restart, after the first `keptCount` queued writes have reached the disk. Snapshots
-   * are written independently of the log, so one may become durable before older writes.
+   * are written independently of the log, so one may become durable before older writes. With
+   * `leaseLimits`, the server restarts with these instead of its last ones.
    */
-  | (OfServer & { readonly kind: 'crash'; readonly keptCount: number; readonly keepsSnapshot: boolean })
+  | (OfServer & {
+      readonly kind: 'crash';
+      readonly keptCount: number;
+      readonly keepsSnapshot: boolean;
+      readonly leaseLimits?: LeaseLimits;
+    })
   /** The server fails for good. Only the liveness check follows. */
   | (OfServer & { readonly kind: 'outage' })
   | (OfServer & { readonly kind: 'fullDisk' | 'freeDisk' })

@@ -51,6 +51,7 @@ class FairRun {
     const run = this.#run;
     const count = run.servers.length;
     this.#noticeCrashes();
+    this.#release();
     this.#settle();
     for (let attempt = 0; attempt <= 2 * ELECTIONS_PER_SERVER * count; attempt += 1) {
       const leader = this.#leader();
@@ -76,6 +77,17 @@ class FairRun {
       for (const peer of [...this.#serverAt(server).live.followers.keys()])
         if ((run.crashed & (1 << indexOfServer(peer))) !== 0)
           run.take({ kind: 'event', server, event: { type: 'PeerUnreachable', peer } });
+  }
+
+  /** Admission ends its bars, and a restore its hold. */
+  #release(): void {
+    const run = this.#run;
+    const unheld = { type: 'RestoreProgressed', plannedVoters: 0, awaitsOtherGroups: false } as const;
+    for (const server of run.servers.keys()) {
+      const { campaignBar, plannedVoters } = this.#serverAt(server).live;
+      if (campaignBar !== null) run.take({ kind: 'event', server, event: { type: 'CampaignAllowed' } });
+      if (plannedVoters > 0) run.take({ kind: 'event', server, event: unheld });
+    }
   }
 
   /** Delivers every message and completes all pending work. */

@@ -28,6 +28,8 @@ const kinds: Readonly<Record<string, string>> = {
   PeerGone: 'hint',
 };
 
+const mayComeAnyTime = ['MachineLagChanged', 'CampaignBarred', 'CampaignAllowed', 'RestoreProgressed'];
+
 /** A server restarts and takes the whole path, or joins it at a step that begins in its present role. */
 export function followPath(run: Run, random: SeededRandom, path: readonly CoreStep[]): void {
   const joints = path.flatMap(({ role }, from) =>
@@ -50,7 +52,7 @@ function actionLike(event: CoreStep['event'], drawing: Drawing, slowness: Slowne
   if ('from' in event) return arrivalLike(event, drawing, slowness);
   if (event.type === 'Timeout')
     return { kind: 'timer', server, timer: serverTimers.indexOf(event.timer), slowness };
-  if (event.type === 'MachineLagChanged') return { kind: 'event', server, event, slowness };
+  if (mayComeAnyTime.includes(event.type)) return { kind: 'event', server, event, slowness };
   const drawn = drawAction(kinds[event.type] ?? event.type, drawing);
   // The other events report that the disk or the state machine has done its work.
   return drawn === null

@@ -10,6 +10,8 @@ import {
   roundIsConfirmed,
 } from '../../../generated/vocabulary.ts';
 import { lastIndexOf, termIn } from '../../../spec/properties/cluster-view.ts';
+import { leaseCovers } from '../../../spec/rules/leases.ts';
+import { confirmedRound } from '../../../spec/rules/reads.ts';
 import type { Slowness } from './actions.ts';
 import type { SearchedDisk } from './searched-disk.ts';
 
@@ -94,4 +96,11 @@ export function roundsAfterStep({ live, rounds }: SearchedServer, beganMs: numbe
 /** True if a job may run on the server. `nowMs` is the time on its clock. */
 export function isSureToLead({ live, rounds: { confirmed } }: SearchedServer, nowMs: number): boolean {
   return (confirmed !== null && nowMs < leadershipEndMs(live, confirmed)) || cannotBeReplaced(live);
+}
+
+/** True if the leader would serve a read without asking a majority. No operator may overrule that lease. */
+export function readsByLease({ live }: SearchedServer, atMs: number): boolean {
+  if (live.leaseLimits?.yieldsToOperator) return false;
+  const read = { token: 0, count: 1, readIndex: live.commitIndex, round: 0, atMs };
+  return leaseCovers(live, read, confirmedRound(live));
 }

@@ -93,6 +93,8 @@ export interface Plan {
   readonly priorities: readonly Priorities[];
   /** Null if every read uses ReadIndex. Otherwise clocks stay within the given drift and never jump. */
   readonly leaseReads: LeaseReads | null;
+  /** Set in some seeds with `leaseReads`: each start of a server draws its election timeout and read mode. */
+  readonly variesLeases?: true;
   /**
    * With `isExpress`, express messages overtake the others. With `hints`, peers are reported as gone: those
    * that have crashed, and at random those that are alive.
@@ -333,7 +335,10 @@ function drawSizes(random: SeededRandom, { heartbeatIntervalMs }: ScheduleOption
   return { sizes: { maxBatchBytes, requestLimits, burstTicks: random.pick([1, 4 * heartbeatIntervalMs]) } };
 }
 
-function drawUpgrade(random: SeededRandom, { electionTimeoutMs }: Plan): Pick<Plan, 'upgrade'> {
+function drawUpgrade(random: SeededRandom, plan: Plan): Pick<Plan, 'upgrade' | 'variesLeases'> {
+  const { electionTimeoutMs, leaseReads } = plan;
+  // Not both: below cluster version 7, the runtime refuses to change these settings.
+  if (leaseReads !== null && random.fork('varied leases').chance(0.3)) return { variesLeases: true };
   const older = MESSAGE_LAYOUTS.slice(0, -1);
   if (older.length === 0 || !random.chance(0.25)) return {};
   return { upgrade: { from: random.pick(older).since, atTick: electionTimeoutMs * random.between(1, 400) } };

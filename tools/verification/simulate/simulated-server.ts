@@ -3,6 +3,7 @@
 import type { DiskDescription, DiskLoss } from '../../../generated/disk-vocabulary.ts';
 import {
   bootServerState,
+  type LeaseLimits,
   type NodeId,
   type PeerMessage,
   type ServerState,
@@ -24,6 +25,7 @@ import type { ClusterWatch } from './cluster-watch.ts';
 import { Life } from './life.ts';
 import { type CoreObserver, observedCore } from './observed-core.ts';
 import { PausableProcess } from './pausable-process.ts';
+import type { Plan } from './plan.ts';
 import { ClockFault, SimulatedClock } from './simulated-clock.ts';
 import { type DiskCopy, SimulatedDisk } from './simulated-disk.ts';
 import type { Port, SimulatedNetwork } from './simulated-network.ts';
@@ -84,6 +86,8 @@ export class SimulatedServer extends PausableProcess implements Port {
   #transport: SimulatedTransport | null = null;
   #occasions = { isSaving: false, isChanging: false };
   #lives = 0;
+  /** The settings with which the server has last run. They survive a crash. */
+  #promised: LeaseLimits | null = null;
 
   constructor(number: number, dependencies: ServerDependencies) {
     const { world, voters } = dependencies;
@@ -238,7 +242,7 @@ export class SimulatedServer extends PausableProcess implements Port {
       clock: new SimulatedClock(world, life, this.clockFault, random.fork('timers')),
       random: () => random.fraction(),
       stateMachine: this.machine,
-      timers: { electionTimeoutMs: plan.electionTimeoutMs, heartbeatIntervalMs: plan.heartbeatIntervalMs },
+      ...leaseOptionsOf(plan, random.fork('leases')),
       batchLimits: {
         maxBatchEntries: plan.maxBatchEntries,
         ...(plan.sizes && { maxBatchBytes: plan.sizes.maxBatchBytes }),
@@ -247,11 +251,16 @@ export class SimulatedServer extends PausableProcess implements Port {
       compactionLimits: plan.compactionLimits,
       priorities: plan.priorities[this.number] ?? {},
       requestLimits: { requestTimeoutMs: plan.requestTimeoutMs, ...plan.sizes?.requestLimits },
-      ...(plan.leaseReads === null ? {} : { leaseReads: plan.leaseReads }),
       onFailure: (reason) => this.#stopped(life, reason.cause),
       core: observedCore(this.#observer(life), world.trace?.coreOf(core) ?? core),
     };
-    return new RaftNode(options);
+    const promises = {
+      read: () => this.#promised,
+      write: (next: LeaseLimits) => {
+        this.#promised = next;
+      },
+    };
+    return new RaftNode(options, plan.variesLeases && { promises });
   }
 
   #makeExpiry(life: Life, node: RaftNode): LeaseExpiry | null {
@@ -328,4 +337,11 @@ export class SimulatedServer extends PausableProcess implements Port {
     watch.onStep(this, null);
     onDeath(this);
   }
+}
+
+function leaseOptionsOf(plan: Plan, random: SeededRandom): Pick<RaftNodeOptions, 'timers' | 'leaseReads'> {
+  const { heartbeatIntervalMs, leaseReads, variesLeases = false } = plan;
+  const electionTimeoutMs = plan.electionTimeoutMs * (variesLeases ? random.pick([1, 1, 3]) : 1);
+  const readsByLease = leaseReads !== null && !(variesLeases && random.chance(0.2));
+  return { timers: { electionTimeoutMs, heartbeatIntervalMs }, ...(readsByLease && { leaseReads }) };
 }

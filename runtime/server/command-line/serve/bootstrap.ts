@@ -38,8 +38,8 @@ const QUERY_TIMEOUT_MS = 500;
 /**
  * Returns true if a peer reports that the cluster has had a leader, and false if a majority of the initial
  * voters, including this one, has never seen one. Waits until one of the two is the case. That does not delay
- * startup, because an election needs a majority too. While it waits, this server responds to the same query
- * from its peers. Rejects with TransportFailedError if the peer port cannot be opened.
+ * startup, because the first election needs all of them. While it waits, this server responds to the same
+ * query from its peers. Rejects with TransportFailedError if the peer port cannot be opened.
  */
 export async function clusterHasBegun(
   settings: QueryingSettings & ServeSettings,
@@ -64,7 +64,8 @@ export async function clusterHasBegun(
       if (responses.includes(true)) return true;
       const unaware = others.flatMap(([other], at) => (responses[at] === false ? [other] : []));
       if (isMajority(initialVoters, new Set([name, ...unaware] as NodeId[]))) return false;
-      if (isFirst) log.info({ event: 'founding' }, waitingText(others));
+      if (isFirst)
+        log.info({ event: 'founding' }, waitingText(others.filter(([other]) => !unaware.includes(other))));
       await delay(RETRY_INTERVAL_MS);
     }
   } finally {
@@ -73,7 +74,7 @@ export async function clusterHasBegun(
 }
 
 const waitingText = (others: readonly (readonly [string, Endpoint])[]) =>
-  'Waiting for a majority of the initial voters: ' +
+  'A new cluster is founded by all its initial voters. Waiting for: ' +
   others.map(([name, at]) => `${name} (${urlOf(at)})`).join(', ');
 
 async function respondNotStarted(query: Uint8Array): Promise<Uint8Array> {

@@ -47,6 +47,8 @@ export function addressesOf(gathered: GatheredSettings, parsed: ParsedSettings) 
     listenLibrary,
     listenPeers,
     cluster: cluster ?? new Map([[name, ownAddress]]),
+    /** False if no flag says where other servers reach this one. */
+    hasPeerFlags: (listed ?? advertised ?? listens) !== undefined,
     /** The address of this server for other servers. */
     ownAddress,
   };

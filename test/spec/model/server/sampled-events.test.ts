@@ -38,7 +38,13 @@ test('missing fields of an event are filled in', () => {
 
   const [request] = completed([draft], state);
 
-  expect(request).toEqual({ ...draft, lastLogIndex: 1, lastLogTerm: 1, mayDisruptLeader: true });
+  expect(request).toEqual({
+    ...draft,
+    lastLogIndex: 1,
+    lastLogTerm: 1,
+    mayDisruptLeader: true,
+    isByOperator: true,
+  });
 });
 
 test('a malformed message is dropped', () => {

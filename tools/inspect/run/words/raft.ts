@@ -35,6 +35,7 @@ function logWords({ id, moment, after, before, log, newlyCommitted, isBack }: St
 
 const reasons: Readonly<Record<string, string>> = {
   diskFull: 'its disk is full',
+  restoring: 'the restored data has not reached enough servers',
   changeUnderWay: 'another membership change is in progress',
   termNotCommitted: 'it has committed nothing in its term yet',
   impossibleChange: 'the current membership does not allow it',

@@ -20,6 +20,9 @@ export function describeOrder(step: string): string {
   const data = argument === 'w' ? ' that has the write' : argument && ` that has the backup ${argument}`;
   const texts: Readonly<Record<string, string>> = {
     new: `starts ${name} with ${disk}, and ${founders ? `the founders ${listed(founders)}` : 'joinExisting'}`,
+    hasty: `starts ${name} with the previous release, and the founders ${listed(founders)}`,
+    run: 'lets the servers run without faults',
+    gather: `lets ${listed(name)} meet`,
     old: `starts ${listed(argument || name)} with data from before cluster ids`,
     await: `waits, without faults, for a cluster of ${listed(name)}${data}`,
     gone: `waits, without faults, until ${name} stops itself`,
@@ -44,6 +47,7 @@ export function describeEvent(event: AdmissionEvent): string {
     ReplicationBegan: `begins to replicate with ${peer}`,
     HistoryCommitted: 'applies the id of its cluster',
     PeersProbed: 'has asked each peer for its card',
+    RedialIntervalPassed: 'has listened for former peers',
     ForceRequested: 'is told to force a new cluster',
     LossReported: `hears from ${peer} that it has lost data`,
     RemovalReported: `hears from ${peer} that it was removed`,

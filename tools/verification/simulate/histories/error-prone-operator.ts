@@ -76,6 +76,7 @@ export class ErrorProneOperator {
     const members = this.#members;
     const [first] = members as [SiteMachine];
     if (founderCount === 1 && this.#random.chance(0.7)) await this.#growWithoutOption(first);
+    if (founderCount === SIZE && this.#random.chance(0.5)) await this.#startInTurns();
     for (const [at, machine] of members.entries()) {
       const joins = at >= founderCount;
       if (machine.setup === null || joins)
@@ -83,6 +84,19 @@ export class ErrorProneOperator {
       machine.switchOn();
     }
     await this.#addMembers(members);
+  }
+
+  /** Two founders never meet, so neither could tell a lost disk of the other from a late start. */
+  async #startInTurns(): Promise<void> {
+    this.#note('start the founders in turns');
+    const [steady, ...others] = this.#random.sample(this.#members, SIZE) as [SiteMachine, ...SiteMachine[]];
+    for (const machine of this.#members) machine.install(setupOf(machine, this.#members));
+    steady.switchOn();
+    for (const machine of others) {
+      machine.switchOn();
+      await this.#expectOneCluster([steady], 0);
+      machine.switchOff();
+    }
   }
 
   /** Hosts add themselves. */
@@ -201,13 +215,20 @@ export class ErrorProneOperator {
 
   /** Its volume is not mounted, perhaps after a power failure, from which it returns first. */
   async #wipeFounder(): Promise<void> {
-    const founder = this.#random.pick(this.#members.filter(({ setup }) => !setup?.joinExisting));
+    const founders = this.#members.filter(({ setup }) => !setup?.joinExisting);
+    if (founders.length === SIZE && this.#random.chance(0.3)) return await this.#wipeMajority();
+    const founder = this.#random.pick(founders);
     this.#note(`wipe ${founder.address}`);
-    if (this.#random.chance(0.5)) for (const machine of this.#members) machine.switchOff();
+    const isPowerFailure = this.#random.chance(0.5);
+    if (isPowerFailure) for (const machine of this.#members) machine.switchOff();
     founder.install(founder.setup as Setup);
     founder.slip = 'wiped';
-    founder.switchOn();
+    // The others dial a server less often the longer it is down.
     await this.#pause();
+    founder.switchOn();
+    // The only founder has nobody to ask, and cannot hear of members that are down.
+    if (isPowerFailure && founders.length === 1) await this.#pause();
+    else await this.#expectOneCluster([founder], 0);
     for (const machine of this.#members) machine.switchOn();
     await this.#expectService(this.#members.filter((machine) => machine !== founder));
     if (!founder.hasStopped) return;
@@ -215,6 +236,19 @@ export class ErrorProneOperator {
     for (const machine of this.#members) machine.switchOff();
     founder.switchOn();
     await this.#expectOneCluster([founder], 0);
+  }
+
+  /** Two founders return from a power failure without their volumes, and the third is still down. */
+  async #wipeMajority(): Promise<void> {
+    const wiped = this.#random.sample(this.#members, 2);
+    this.#note(`wipe ${wiped.map(({ address }) => address)}`);
+    for (const machine of this.#members) machine.switchOff();
+    for (const machine of wiped) {
+      machine.install(machine.setup as Setup);
+      machine.slip = 'wiped';
+      machine.switchOn();
+    }
+    await this.#expectOneCluster(wiped, 0);
   }
 
   async #restore(): Promise<Buffer> {
@@ -233,7 +267,7 @@ export class ErrorProneOperator {
     this.#note(
       `restore on ${members.map(({ address }) => address)}, with slips on ${slipped.map(({ address }) => address)}`,
     );
-    // The member that has the backup meets the others before any crash, and before they could elect a leader.
+    // The members that have the backup start first.
     for (const machine of members.filter((each) => !slipped.includes(each))) {
       install(machine, file);
       machine.switchOn();

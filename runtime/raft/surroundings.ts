@@ -1,0 +1,68 @@
+/** What the node or host around a server knows, and the server's chart cannot find out by itself. */
+
+import type { CampaignBar, LeaseLimits, ServerEvent, ServerState } from '../../generated/vocabulary.ts';
+import { lastLogIndex, startDelayMs } from '../../generated/vocabulary.ts';
+import type { RaftNodeSettings } from './raft-node-options.ts';
+
+/** The admission chart, as one server sees it. */
+export interface ServerAdmission {
+  campaignBar(hasEntries: boolean): CampaignBar | null;
+  /** Called at each election timeout that passes without a campaign, so that the operator learns why. */
+  onBarred(bar: CampaignBar): void;
+}
+
+/** The durable settings under which a server has last promised leaders not to elect another one. */
+export interface PromiseRecord {
+  /** Null if they are unknown. Throws if the server must not start with `next`. */
+  read(next: LeaseLimits): LeaseLimits | null;
+  /** They are durable on return. Throws StorageFailedError. */
+  write(next: LeaseLimits): void;
+}
+
+/** A server that a program has constructed itself has none of these. */
+export interface Surroundings {
+  readonly admission?: ServerAdmission | undefined;
+  readonly restore?: (() => Pick<ServerState, 'plannedVoters' | 'awaitsOtherGroups'>) | undefined;
+  readonly promises?: PromiseRecord | undefined;
+}
+
+/** The events that bring the chart up to date. */
+export function newsFor(state: ServerState, { admission, restore }: Surroundings): readonly ServerEvent[] {
+  const events: ServerEvent[] = [];
+  const [bar, known] = [admission?.campaignBar(lastLogIndex(state) > 0) ?? null, state.campaignBar];
+  if (bar?.reason !== known?.reason || bar?.peers.join() !== known?.peers.join())
+    events.push(bar === null ? { type: 'CampaignAllowed' } : { type: 'CampaignBarred', ...bar });
+  const { plannedVoters, awaitsOtherGroups } = restore?.() ?? state;
+  if (plannedVoters !== state.plannedVoters || awaitsOtherGroups !== state.awaitsOtherGroups)
+    events.push({ type: 'RestoreProgressed', plannedVoters, awaitsOtherGroups });
+  return events;
+}
+
+/** How often a server that waits to start checks whether it was stopped. */
+const STOP_CHECK_MS = 20;
+/** A shorter delay is not worth a report. */
+const REPORTED_DELAY_MS = 2000;
+
+/**
+ * Waits until the promises of the last run are over, and only then records the new settings: a crash
+ * meanwhile must not end the wait. Returns undefined if there is nothing to wait for.
+ */
+export function outlastPromises(
+  record: PromiseRecord,
+  { id, leaseLimits, clock, onProblem }: RaftNodeSettings,
+  throwIfStopped: () => void,
+): Promise<void> | undefined {
+  const last = record.read(leaseLimits);
+  const delayMs = last === null ? 0 : startDelayMs(last, leaseLimits);
+  if (delayMs === 0) return void record.write(leaseLimits);
+  const detail =
+    `${id} starts in ${Math.ceil(delayMs / 1000)} s. Its election timeout or read mode has changed, and it must ` +
+    'first keep what its last run may have promised a leader. This happens once.';
+  if (delayMs >= REPORTED_DELAY_MS) onProblem({ kind: 'startDelayed', peer: null, detail });
+  const wait = async () => {
+    for (const endMs = clock.nowMs() + delayMs; clock.nowMs() < endMs; throwIfStopped())
+      await new Promise<void>((resolve) => clock.startTimer(STOP_CHECK_MS, resolve));
+    record.write(leaseLimits);
+  };
+  return wait();
+}

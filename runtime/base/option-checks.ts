@@ -182,8 +182,9 @@ export function validateNumber(option: string, value: unknown, { least, most, wh
 
 function notOptions({ call, path }: Scope, given: unknown): InvalidOptionsError {
   const what = path.length === 0 ? `the options of ${call}` : path.join('.');
+  const mayBeSecret = typeof given === 'string' && /\b(tls|admin)$/.test(what);
   return invalidArgument(
-    `Cannot use ${describe(given)} as ${what}: it is not an object of options. Correct it.`,
+    `Cannot use ${mayBeSecret ? 'a string' : describe(given)} as ${what}: it is not an object of options. Correct it.`,
   );
 }
 

@@ -12,39 +12,54 @@ import { systemClientEnvironment } from '../system/system-client-environment.ts'
 import { reloadingAuthority } from '../tls/certificate-files.ts';
 import { TlsCredentials } from '../tls/credentials.ts';
 import {
+  hasSecret,
   ONE_HANDSHAKE,
+  type SecretTls,
   type SelfSignedTls,
   type TlsFiles,
   type TlsOptions,
   tlsOptions,
 } from '../tls/tls-options.ts';
 import { type DialCredentials, dial } from '../transport/dial.ts';
-import { addressIn, addressOf, isThisMachine } from '../transport/endpoint.ts';
+import { addressIn, addressOf, hostAndPort, isThisMachine } from '../transport/endpoint.ts';
 import type { PeerAddress } from '../transport/tcp-transport-options.ts';
-import { checkSecret, type OpenConnection } from './protocol.ts';
+import { type Connection, checkSecret, type OpenConnection } from './protocol.ts';
 import { RaftClient } from './raft-client.ts';
 import { socketConnection } from './socket-connection.ts';
 
 export interface ConnectOptions {
   /** The client ports of some members, or a load balancer, as 'host:port'. The client learns the others. */
   readonly endpoints: readonly string[];
-  /** One of the `secrets` of the client ports. Default: none. */
+  /** One of the `secrets` of the client ports. Outside loopback, it needs `tls`. Default: none. */
   readonly secret?: string | undefined;
   /**
-   * Connects with TLS. `trustedCaFile` verifies the members, by default with the public CAs. `certFile` and
-   * `keyFile` are needed only if the members require client certificates. Default: no TLS.
+   * Connects with TLS: with the `tls.secret` of the client ports, or with certificates. `trustedCaFile`
+   * verifies the members, by default with the public CAs. `certFile` and `keyFile` are needed only if the
+   * members require client certificates. Default: no TLS.
    */
-  readonly tls?: Partial<TlsFiles> | SelfSignedTls | undefined;
+  readonly tls?: SecretTls | Partial<TlsFiles> | SelfSignedTls | undefined;
+  /**
+   * Lets `secret` cross the network in the clear. With `tls.secret`, a member that refuses TLS is then dialled
+   * without. Default: false.
+   */
+  readonly trustNetwork?: boolean | undefined;
   /** The name of this client in `locks.query()`; 1 to 1,024 bytes. Default: the host name and process id. */
   readonly id?: string | undefined;
   /** How long a call waits for a member that has a leader, in milliseconds. Default: 5,000. */
   readonly requestTimeoutMs?: number | undefined;
 }
 
+export interface DiallerOptions
+  extends Pick<ConnectOptions, 'endpoints' | 'secret' | 'tls' | 'trustNetwork'> {
+  /** Like `trustNetwork`, but only for loopback addresses. Default: false. */
+  readonly trustLoopback?: boolean;
+}
+
 const connectOptions: TypesOf<ConnectOptions> = {
   endpoints: 'any',
   secret: 'any',
   tls: { options: tlsOptions },
+  trustNetwork: 'flag',
   id: 'text',
   requestTimeoutMs: { least: 1, most: MAX_TIMER_MS / 2, whole: false },
 };
@@ -76,25 +91,40 @@ export function connectIn(environment: ClientEnvironment, options: ConnectOption
 }
 
 /** How to dial each endpoint, and an address that a member has named. Throws InvalidOptionsError. */
-export function diallersOf(network: Network, options: ConnectOptions) {
-  const tls = credentialsOf(options.tls ?? null);
+export function diallersOf(network: Network, options: DiallerOptions) {
+  const { secret, trustNetwork = false, trustLoopback = false } = options;
+  const tls = credentialsOf(options.tls ?? null, trustNetwork);
+  const localTls = trustLoopback ? credentialsOf(options.tls ?? null, true) : tls;
+  const open = (address: PeerAddress) =>
+    dialler(network, address, isThisMachine(address.host) ? localTls : tls);
+  const exposesSecret = ({ host }: PeerAddress) =>
+    secret !== undefined && !tls?.checksServers && !trustNetwork && !isThisMachine(host);
   const endpoints = new Map(
-    endpointsIn(options).map((endpoint) => [
-      endpoint,
-      dialler(network, addressOf('a member', endpoint), tls),
-    ]),
+    endpointsIn(options).map((endpoint) => {
+      const address = addressOf('a member', endpoint);
+      if (exposesSecret(address)) throw exposedSecret(address);
+      return [endpoint, open(address)];
+    }),
   );
   const isLocal = options.endpoints.some((endpoint) => isThisMachine(addressOf('a member', endpoint).host));
   // A learned address is verified like an endpoint: the member's certificate must be valid for its host.
   const learned = (text: string) => {
     const address = addressIn(text);
+    if (address === undefined || exposesSecret(address)) return undefined;
     // The loopback address of a remote member would lead to some other program on this machine.
-    return address && (isLocal || !isThisMachine(address.host)) ? dialler(network, address, tls) : undefined;
+    return isLocal || !isThisMachine(address.host) ? open(address) : undefined;
   };
   return { endpoints, dialler: learned };
 }
 
-function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {
+const exposedSecret = (address: PeerAddress) =>
+  invalidArgument(
+    `Cannot send the secret to ${hostAndPort(address)} without TLS that verifies the member: whoever has that ` +
+      'address, or reads the network, would get it. Use tls: { secret } or certificates, on the client ports too. ' +
+      'If the network is private, set trustNetwork: true, or --trust-network for raftchart admin.',
+  );
+
+function endpointsIn({ endpoints }: DiallerOptions): readonly string[] {
   const isList = Array.isArray(endpoints) && endpoints.every((endpoint) => typeof endpoint === 'string');
   if (isList && endpoints.length > 0) return endpoints;
   throw invalidArgument(
@@ -103,8 +133,12 @@ function endpointsIn({ endpoints }: ConnectOptions): readonly string[] {
   );
 }
 
-function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCredentials | null {
+function credentialsOf(
+  tls: NonNullable<ConnectOptions['tls']> | null,
+  trustNetwork: boolean,
+): DialCredentials | null {
   if (tls === null) return null;
+  if (hasSecret(tls)) return new TlsCredentials(tls, () => {}, trustNetwork);
   const { certFile, keyFile, trustedCaFile, minVersion, maxVersion, ciphers, ...others } = tls as Partial<
     TlsFiles & SelfSignedTls
   >;
@@ -120,6 +154,7 @@ function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCred
     );
   const authority = reloadingAuthority(trustedCaFile, () => {});
   return {
+    secrets: null,
     get certificates() {
       return authority();
     },
@@ -129,22 +164,42 @@ function credentialsOf(tls: NonNullable<ConnectOptions['tls']> | null): DialCred
   };
 }
 
+const CLOSED =
+  'it has closed the connection, because it has stopped, has too many clients, or is not a client port';
+
 function dialler(network: Network, address: PeerAddress, tls: DialCredentials | null): OpenConnection {
-  let attempts = 0;
+  let connections = 0;
   return (events) => {
-    const socket = dial(address, {
+    // A name with several addresses, such as that of a Kubernetes service, leads to each of them in turn.
+    const options = {
       network,
       tls,
       timeoutMs: LOOKUP_TIMEOUT_MS,
-      // A name with several addresses, such as that of a Kubernetes service, leads to each of them in turn.
-      failures: attempts++,
+      failures: connections++,
       onConnecting: () => {},
-      onConnected: () => events.onOpen(),
-    });
-    return socketConnection(
-      socket,
-      events,
-      'it has closed the connection, because it has stopped, has too many clients, or is not a client port',
-    );
+    };
+    let mayRetry = true;
+    const onConnected = () => {
+      mayRetry = false;
+      events.onOpen();
+    };
+    const open = (attempt: number): Connection => {
+      const socket = dial(address, { ...options, attempt, onConnected });
+      const onClose = (reason: string, isDenied?: boolean) => {
+        if (mayRetry && socket.errored && tls?.secrets?.mayRetry(attempt, socket.errored))
+          current = open(attempt + 1);
+        else events.onClose(reason, isDenied);
+      };
+      return socketConnection(socket, { ...events, onClose }, CLOSED, tls?.secrets);
+    };
+    let current = open(0);
+    return {
+      write: (bytes, onWritten) => current.write(bytes, onWritten),
+      setPaused: (isPaused) => current.setPaused(isPaused),
+      close: () => {
+        mayRetry = false;
+        current.close();
+      },
+    };
   };
 }

@@ -7,6 +7,7 @@ import type { RaftHost } from '../../groups/raft-host.ts';
 import { textOfKey } from '../../member/store-keys.ts';
 import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../tables/host-tables.ts';
 import type { ShardRange, TableRecord } from '../../tables/table-record.ts';
+import { historyKeepers } from '../data-directory/history-keeper.ts';
 import { optionsOfHosts } from '../open/hosts/open-host.ts';
 import { counter, type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, diskSpaceMetrics } from './node-metrics.ts';
@@ -17,7 +18,8 @@ export interface HostHealth {
   readonly format: typeof HOST_HEALTH.format;
   readonly version: typeof HOST_HEALTH.version;
   readonly id: string;
-  readonly cluster: string;
+  /** The id of the cluster's history, which unlike its token admits nobody. Absent until the host knows it. */
+  readonly history?: string | undefined;
   /** The other hosts: those of `peers` and of the tables, and the voters of all groups. */
   readonly hosts: readonly { readonly id: string; readonly isReachable: boolean }[];
   /** The hosts that were retired or removed. */
@@ -64,7 +66,7 @@ export async function hostHealth(host: RaftHost): Promise<string> {
   const options = optionsOfHosts.get(host);
   if (options === undefined)
     throw invalidArgument('Cannot report health: the argument is not a host. Pass the result of openHost.');
-  const { clusterToken: cluster, dataDir } = options;
+  const { dataDir } = options;
   const others = new Set(Object.keys(host.peers));
   const groups: GroupHealth[] = [];
   let isDiskFull = false;
@@ -91,7 +93,7 @@ export async function hostHealth(host: RaftHost): Promise<string> {
   const health: HostHealth = {
     ...HOST_HEALTH,
     id,
-    cluster,
+    history: historyKeepers.get(host)?.history?.id,
     hosts,
     removed,
     groups,

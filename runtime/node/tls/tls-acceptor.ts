@@ -6,6 +6,7 @@ import { codeOf } from '../../base/value-kinds.ts';
 import type { Certificates } from './certificate-files.ts';
 import type { TlsCredentials } from './credentials.ts';
 import { ignoringStaleErrors, isTrusted } from './same-name-authorities.ts';
+import { WRONG_SECRET } from './shared-secrets.ts';
 import { explainTlsFailure, type TlsFailure } from './tls-failure.ts';
 
 export interface TlsAcceptorOptions {
@@ -45,6 +46,7 @@ export class TlsAcceptor {
     const isMutual = certificates.ca !== undefined;
     const server = createServer({
       ...credentials.contextFor(certificates),
+      ...credentials.secrets?.serverOptions,
       ...(protocols === undefined ? {} : { ALPNProtocols: [...protocols] }),
       handshakeTimeout: handshakeMs,
       requestCert: isMutual,
@@ -52,8 +54,12 @@ export class TlsAcceptor {
     });
     server.on('secureConnection', (socket) => this.#finish(socket, isMutual));
     return server.on('tlsClientError', (error, socket) => {
-      if (!isLostConnection(error, socket))
-        onFailure?.(explainTlsFailure(error, socket, certificates.cert), socket.remoteAddress);
+      const { secrets } = credentials;
+      if (!isLostConnection(error, socket) && !secrets?.dialsAgain(socket)) {
+        const isWrongSecret = secrets !== null && codeOf(error).startsWith('ERR_SSL_');
+        const failure = isWrongSecret ? WRONG_SECRET : explainTlsFailure(error, socket, certificates.cert);
+        onFailure?.(failure, socket.remoteAddress);
+      }
       socket.destroy();
     });
   }

@@ -16,7 +16,7 @@ import type { PeerScreening, TcpTransportLimits, TcpTransportOptions } from './t
 import type { ProblemReporter } from './transport-problem.ts';
 
 export interface ConnectionDependencies
-  extends Pick<TcpTransportOptions, 'clusterId' | 'nodeId' | 'clock' | 'random'> {
+  extends Pick<TcpTransportOptions, 'clusterId' | 'nodeId' | 'clock' | 'random' | 'awaitsJoiner'> {
   readonly admission: Admission;
   /** See TcpTransportOptions. */
   readonly refusedPeers: ReadonlySet<string>;

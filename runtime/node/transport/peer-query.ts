@@ -15,7 +15,7 @@ import type { Network } from '../system/environment.ts';
 import type { TlsCredentials } from '../tls/credentials.ts';
 import { dial, dialFailure } from './dial.ts';
 import { hostAndPort } from './endpoint.ts';
-import { ANONYMOUS, decodeReply, encodeHello } from './handshake.ts';
+import { ANONYMOUS, decodeReply, encodeHello, UNDISCLOSED } from './handshake.ts';
 import type { PeerAddress } from './tcp-transport-options.ts';
 
 /** 'RCHQ', read as a little-endian number. */
@@ -49,7 +49,7 @@ const REJECTION_MESSAGES: Readonly<Record<Rejection, string>> = {
   otherHistory: 'it has the data of another history. Correct the address',
   noHandler: 'it does not handle queries. Try another server',
   failed: 'it failed to handle the query. Check its log',
-  tlsRequired: 'it requires TLS. Give this server a certificate, or none to any server of the cluster',
+  tlsRequired: 'it requires TLS. Give this server a certificate or the TLS secret, like the others',
   untrustedCertificate: 'it does not trust the certificate of this server. Use the same CA for all servers',
 };
 
@@ -135,18 +135,23 @@ export function sendPeerQuery(query: Uint8Array, options: PeerQueryOptions): Pro
 type Destination = Pick<PeerQueryOptions, 'environment' | 'address' | 'tls'>;
 
 /**
- * Returns the cluster id of the server at the address. It sends a hello instead of a query, because every
- * release names its cluster when it rejects one. Rejects with TransportFailedError.
+ * Asks a `raftchart serve` for its cluster id. It tells that only while it awaits a new member at `ownAddress`;
+ * otherwise the result is null. The request is a hello, because the previous release understands that too.
+ * Rejects with TransportFailedError.
  */
-export function clusterIdAt(options: Destination & { readonly timeoutMs: number }): Promise<string> {
+export async function clusterIdAt(
+  ownAddress: string,
+  options: Destination & { readonly timeoutMs: number },
+): Promise<string | null> {
   const names = { clusterId: ANONYMOUS, from: ANONYMOUS, to: ANONYMOUS };
-  const hello = encodeHello({ ...names, asMember: false, address: '', initialVotersId: '' });
+  const hello = encodeHello({ ...names, asMember: false, address: ownAddress, initialVotersId: '' });
   const connection = new QueryConnection(options);
-  const clusterId = connection.exchange(hello, options.timeoutMs, (...frame) => {
+  const asking = connection.exchange(hello, options.timeoutMs, (...frame) => {
     const reply = decodeReply(...frame);
     return typeof reply === 'object' && 'clusterId' in reply ? reply.clusterId : new Error(NOT_RAFTCHART);
   });
-  return clusterId.finally(() => connection.close());
+  const clusterId = await asking.finally(() => connection.close());
+  return clusterId === UNDISCLOSED ? null : clusterId;
 }
 
 type Frame = [bytes: Uint8Array, start: number, end: number];
@@ -203,7 +208,8 @@ export class QueryConnection {
     this.#pending?.reject(this.#failure);
   }
 
-  #write(frame: Uint8Array, timeoutMs: number): void {
+  /** `attempt` selects the TLS secret: see SharedSecrets. */
+  #write(frame: Uint8Array, timeoutMs: number, attempt = 0): void {
     const { environment, address, tls = null } = this.#destination;
     const { clock, network } = environment;
     const onConnecting = () => {
@@ -216,7 +222,23 @@ export class QueryConnection {
       socket.write(frame);
     };
     if (this.#socket === undefined) {
-      this.#socket = dial(address, { network, timeoutMs, tls, failures: 0, onConnecting, onConnected });
+      this.#socket = dial(address, {
+        network,
+        timeoutMs,
+        tls,
+        attempt,
+        failures: 0,
+        onConnecting,
+        onConnected,
+      });
+      this.#socket.on('error', (error) => {
+        const mayRetry =
+          !this.hasSent && this.#failure === undefined && tls?.secrets?.mayRetry(attempt, error);
+        if (!mayRetry) return this.close(dialFailure(error, tls?.secrets), error);
+        this.#timer?.cancel();
+        this.#socket = undefined;
+        this.#write(frame, timeoutMs, attempt + 1);
+      });
       this.#readFrom(this.#socket);
     } else {
       onConnecting();
@@ -226,8 +248,7 @@ export class QueryConnection {
 
   #readFrom(socket: Socket): void {
     const assembler = new FrameAssembler(MAX_RESPONSE_BYTES);
-    socket.on('error', (error) => this.close(dialFailure(error), error));
-    socket.on('close', () => this.close(NOT_RAFTCHART));
+    socket.on('close', () => this.#socket === socket && this.close(NOT_RAFTCHART));
     socket.on('data', (chunk) => {
       const tooLarge = assembler.push(chunk, (...frame) => {
         if (this.#pending === undefined) this.close(NOT_RAFTCHART);

@@ -26,6 +26,8 @@ export interface TransportProblem {
     | 'unreachablePeer'
     /** The TLS handshake has failed, or only one of the two servers uses TLS. */
     | 'tlsFailed'
+    /** This server has a TLS secret, and the other one does not have the same. */
+    | 'wrongSecret'
     /** The peer has lost its data or came back with a stale copy, and is rejected. */
     | 'lostData'
     /**

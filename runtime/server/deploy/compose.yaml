@@ -1,4 +1,6 @@
-# Three servers on one machine, to try them out: docker compose -f runtime/server/deploy/compose.yaml up
+# Three servers on one machine, to try them out. Only this machine reaches their client ports.
+#   export PEER_SECRET=$(openssl rand -hex 16)
+#   docker compose -f runtime/server/deploy/compose.yaml up
 x-server: &server
   # Without `image`, each service builds its own tag. Concurrent builds of one tag can fail.
   build:
@@ -17,10 +19,13 @@ x-server: &server
       [ $$code = 3 ] || exit $$code
     - raftchart # The name of the script. The flags in a service's `command` follow it.
   stop_grace_period: 60s
+  secrets: [peer-secret]
 
 # Flags, a config file and RAFTCHART_… variables override ETCD_… variables.
 x-environment: &environment
-  ETCD_INITIAL_CLUSTER: n1=http://n1:2380,n2=http://n2:2380,n3=http://n3:2380
+  ETCD_INITIAL_CLUSTER: n1=https://n1:2380,n2=https://n2:2380,n3=https://n3:2380
+  ETCD_LISTEN_PEER_URLS: https://0.0.0.0:2380
+  ETCD_PEER_SECRET_FILE: /run/secrets/peer-secret
 
 services:
   n1:
@@ -40,3 +45,6 @@ services:
     volumes: ['n3:/data']
 
 volumes: { n1: {}, n2: {}, n3: {} }
+
+secrets:
+  peer-secret: { environment: PEER_SECRET }

@@ -142,6 +142,7 @@ spec:
           image: shop
           command: [sh, /etc/shop/start.sh]
           env:
+            - { name: PEER_SECRET, valueFrom: { secretKeyRef: { name: shop, key: peer } } }
             - { name: CLIENT_SECRET, valueFrom: { secretKeyRef: { name: shop, key: client } } }
             - { name: RAFTCHART_ADMIN_SECRET, valueFrom: { secretKeyRef: { name: shop, key: admin } } }
           ports:

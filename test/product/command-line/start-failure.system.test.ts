@@ -17,6 +17,7 @@ const settings: ServeSettings = {
   advertisedUrls: null,
   clientTls: null,
   peerTls: null,
+  trustsPeerNetwork: true,
   listenPeers: endpoint,
   cluster: new Map([
     ['n2', endpoint],

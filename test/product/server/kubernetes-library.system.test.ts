@@ -26,7 +26,7 @@ function commandsOf(heading: string): string {
 /** Prints a line for each acknowledged write until stdin ends. A failed write ends it with code 1. */
 const writer = `
 import { connect, openMachine } from 'raftchart/client';
-const options = { endpoints: [process.argv[2]], secret: 'for clients', requestTimeoutMs: ${HUNG_MS} };
+const options = { endpoints: [process.argv[2]], tls: { secret: process.env.CLIENT_SECRET }, requestTimeoutMs: ${HUNG_MS} };
 const client = connect(options);
 process.stdin.resume();
 while (!process.stdin.readableEnded) {
@@ -62,8 +62,6 @@ class Shop {
   static async install(): Promise<Shop> {
     const directory = newDirectory();
     const shop = new Shop(await LocalPods.prepare(manifest, directory, buildImage(directory)), directory);
-    writeFileSync(join(directory, 'client-secret'), 'for clients');
-    writeFileSync(join(directory, 'admin-secret'), 'for operators');
     await shop.follow('Install');
     return shop;
   }
@@ -177,10 +175,11 @@ async function backUpBesideOldFiles(shop: Shop): Promise<void> {
   for (const name of [...old, `${old[0]}.0badf00d.part`])
     writeFileSync(join(shop.pods.volume('shop-backups'), name), '');
 
-  shop.pods.secrets.set('shop/admin', 'wrong');
+  const secret = `${shop.pods.secrets.get('shop/admin')}`;
+  shop.pods.secrets.set('shop/admin', 'the secret of another cluster');
   await expect(shop.follow('Back up')).rejects.toThrow('clients.admin');
   const afterFailure = shop.backups();
-  shop.pods.secrets.set('shop/admin', 'for operators');
+  shop.pods.secrets.set('shop/admin', secret);
   await shop.follow('Back up');
 
   expect(afterFailure).toEqual(old);

@@ -1,15 +1,9 @@
-/** The pods of the server's manifest form a cluster and scale up, also with the manual's advice on TLS. */
+/** The pods of the server's manifest form a cluster and scale up, with the manual's Secret or without TLS. */
 
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  image,
-  inManual,
-  shipped,
-  type Variables,
-  variablesIn,
-} from '../../runtime/server/deploy/shipped-files.ts';
+import { image, inManual, shipped } from '../../runtime/server/deploy/shipped-files.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { isInstalled } from '../../setup/programs.ts';
 import { TestProcess } from '../../setup/test-process.ts';
@@ -18,8 +12,8 @@ import { PROGRAM } from './server-process.ts';
 
 const COMMANDS = /(?<=```sh\n).*?(?=```)/s;
 
-/** Runs the manual's commands, mounts the Secret that they create, and returns the ConfigMap's variables. */
-async function followTlsAdvice(pods: LocalPods): Promise<Variables> {
+/** Runs the manual's commands, and mounts the Secret that they create. */
+async function followTlsAdvice(pods: LocalPods): Promise<void> {
   const cwd = newDirectory();
   const names = inManual('deployment.md', 'TLS on Kubernetes', /subjectAltName=.*/).replaceAll(
     'default',
@@ -31,15 +25,17 @@ async function followTlsAdvice(pods: LocalPods): Promise<Variables> {
     inManual('deployment.md', 'TLS on Kubernetes', COMMANDS),
   ];
   const calls = await new TestProcess(['sh', '-ec', script.join('\n')], { cwd }).succeeded();
-  const { volumes, containers } = pods.statefulSet.spec.template.spec;
+  const { volumes } = pods.statefulSet.spec.template.spec;
   const { name, secret } = volumes.find((volume: object) => 'secret' in volume);
   expect(calls).toContain(`create secret generic ${secret.secretName} `);
   for (const file of calls.match(/(?<=--from-file=)\S+/g) ?? [])
     for (const pod of pods.names) copyFileSync(join(cwd, file), join(pods.volume(`${name}-${pod}`), file));
-  const [, configMap, file = ''] = /create configmap (\S+) --from-env-file=(\S+)/.exec(calls) ?? [];
-  expect(containers[0].envFrom).toContainEqual({ configMapRef: { name: configMap, optional: true } });
-  return variablesIn(readFileSync(join(cwd, file), 'utf8'));
 }
+
+const WITHOUT_TLS = {
+  RAFTCHART_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379',
+  RAFTCHART_LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
+};
 
 test.for(['http', 'https'])('with %s, three pods get ready, and a fourth joins', async (scheme, { skip }) => {
   skip(scheme === 'https' && !isInstalled('openssl'), 'openssl is not installed');
@@ -50,7 +46,8 @@ test.for(['http', 'https'])('with %s, three pods get ready, and a fourth joins',
     directory,
     {},
   );
-  pods.variables = { ...image.variables, ...(scheme === 'https' && (await followTlsAdvice(pods))) };
+  if (scheme === 'https') await followTlsAdvice(pods);
+  pods.variables = { ...image.variables, ...(scheme === 'http' && WITHOUT_TLS) };
 
   for (const group of [pods.names.slice(0, 3), pods.names.slice(3)]) {
     for (const pod of group) await pods.start(pod);
@@ -62,5 +59,6 @@ test.for(['http', 'https'])('with %s, three pods get ready, and a fourth joins',
     const { output } = pods.current(pod).running;
     expect(output).toContain(`"clientEndpoints":["${scheme}://${pod}.raftchart-peers.${NAMESPACE}.svc:`);
     expect(output).not.toContain('no effect');
+    expect(output.includes('"event":"withoutTls"')).toBe(scheme === 'http');
   }
 });

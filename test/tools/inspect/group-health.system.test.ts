@@ -34,7 +34,6 @@ function answerOf(id: string, { groups, parts = [] }: Cluster, poll: Poll, count
   return {
     ...HOST_HEALTH,
     id,
-    cluster: 'shop',
     isDiskFull: false,
     metrics: '',
     hosts: named(Object.values(groups).join('')).map((other) => ({

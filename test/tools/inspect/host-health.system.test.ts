@@ -74,9 +74,7 @@ describe('the addresses of hosts', () => {
     await refused(`${first}z`).toThrow(`Cannot show ${first}z: it answers with status 404. Pass the URLs`);
     await refused(await serveHealth(async () => '{"health":"true"}')).toThrow('not the text of hostHealth');
     await refused(await changed({ version: 2 })).toThrow('has version 2 of the format');
-    await refused(await changed({ cluster: 'bank' })).toThrow(
-      'h1 has the cluster token "shop", and h2 has "bank"',
-    );
+    await refused(await changed({ history: 'another' })).toThrow('h1 and h2 belong to different clusters');
     await refused(await changed({ id: 'h1' })).toThrow('both are the host h1');
   });
 });

@@ -22,6 +22,7 @@ import type {
 } from '../../../runtime/node/clients/admin-protocol.ts';
 import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
 import { readTextFile } from '../../../runtime/node/text-files/read-text-file.ts';
+import { isTlsSecret } from '../../../runtime/node/tls/shared-secrets.ts';
 import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { Output } from '../../lib/terminal/output.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
@@ -38,6 +39,7 @@ interface Flags {
   readonly cert?: string;
   readonly key?: string;
   readonly tls?: boolean;
+  readonly trustNetwork?: boolean;
   readonly prefix: string;
   readonly limit: number;
   readonly dataDir: string;
@@ -194,16 +196,20 @@ async function ask<Result>(
 }
 
 /** No flag takes the secret itself, because other users can see the command line. */
-function optionsOf({ endpoints, secretFile, cacert, cert, key, tls }: Flags): AdminOptions {
+function optionsOf({ endpoints, secretFile, cacert, cert, key, tls, trustNetwork }: Flags): AdminOptions {
   if ((cert === undefined) !== (key === undefined))
     throw new CommandLineError('--cert and --key belong together. Give both.');
   const files = { trustedCaFile: cacert, ...(cert && key && { certFile: cert, keyFile: key }) };
-  return {
+  const secret = secretFile === undefined ? process.env.RAFTCHART_ADMIN_SECRET : secretIn(secretFile);
+  const options = {
     environment: systemEnvironment,
     endpoints: endpoints.split(',').map((endpoint) => endpoint.trim()),
-    secret: secretFile === undefined ? process.env.RAFTCHART_ADMIN_SECRET : secretIn(secretFile),
-    tls: tls === true || (cacert ?? cert) !== undefined ? files : undefined,
+    secret,
+    trustNetwork,
   };
+  if (tls === true || (cacert ?? cert) !== undefined) return { ...options, tls: files };
+  // A port with a TLS secret takes the secrets of operators as keys too. One on loopback may have no TLS.
+  return isTlsSecret(secret) ? { ...options, tls: { secret }, trustLoopback: true } : options;
 }
 
 function secretIn(path: string): string {

@@ -83,7 +83,11 @@ function withConnectionFlags(command: Command): Command {
     .addOption(flag('--cacert <file>', 'CACERT', 'the CA of the members, in PEM'))
     .addOption(flag('--cert <file>', 'CERT', 'the client certificate, in PEM'))
     .addOption(flag('--key <file>', 'KEY', 'the private key of --cert'))
-    .option('--tls', 'use TLS with the public CAs');
+    .option('--tls', 'use TLS with the public CAs')
+    .option(
+      '--trust-network',
+      'send the secret in the clear to a member that does not take it as a TLS secret',
+    );
 }
 
 function countOf(text: string): number {

@@ -16,7 +16,7 @@ const health = z.object({
   format: z.literal(HOST_HEALTH.format),
   version: z.literal(HOST_HEALTH.version),
   id: z.string(),
-  cluster: z.string(),
+  history: z.string().optional(),
   hosts: z.array(z.object({ id: z.string(), isReachable: z.boolean() })),
   removed: names,
   groups: z.array(

@@ -1,12 +1,14 @@
 /** Handles queries on the peer port, from members and joining servers. */
 
 import { backgroundClock } from '../../../node/system/system-clock.ts';
+import { sameUrl } from '../../../node/transport/endpoint.ts';
 import { healthRead } from '../../backend/health-read.ts';
 import { BackendClient } from '../etcd/backend-client.ts';
 import { BackgroundHash } from '../etcd/corruption/background-hash.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
 import { leaseTimes } from '../etcd/leases/leader-of-leases.ts';
 import { MemberChanges } from './member-changes.ts';
+import { ADDED_MEMBER_NAME } from './member-list.ts';
 import type { MemberRules } from './member-rules.ts';
 import {
   decodePeerQuery,
@@ -34,6 +36,16 @@ export class PeerQueryHandler {
     this.#witness = witness;
     this.#changes = new MemberChanges(backend, rules);
     this.#hash = new BackgroundHash(backend, backgroundClock);
+  }
+
+  /** Whether a member with this peer URL was added, and has not run yet. Rejects if there is no leader. */
+  async awaitsJoiner(url: string): Promise<boolean> {
+    if (this.#node === undefined || this.#changes === undefined) return false;
+    await healthRead(this.#node, LEADER_MS);
+    return (await this.#changes.list()).some(
+      ({ nodeId, peerUrls, isAnnounced }) =>
+        ADDED_MEMBER_NAME.test(nodeId) && !isAnnounced && peerUrls.some((known) => sameUrl(known, url)),
+    );
   }
 
   /**

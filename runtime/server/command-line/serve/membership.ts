@@ -153,17 +153,21 @@ async function fetchMembers(
  * Asks for the members, whatever the cluster's token is: `etcdctl member add` prints none. This server cannot
  * end up in a wrong cluster, because it joins only one that has added its peer address.
  */
-async function clusterAt(address: Endpoint, settings: QueryingSettings): Promise<MembersResponse> {
+async function clusterAt(
+  address: Endpoint,
+  settings: QueryingSettings & ServeSettings,
+): Promise<MembersResponse> {
   try {
     return { token: settings.token, members: await membersAt(address, settings) };
   } catch (thrown) {
     if (rejectionOf(thrown) !== 'wrongCluster') throw thrown;
-    const token = await clusterIdAt({
+    const token = await clusterIdAt(urlOf(settings.ownAddress), {
       environment: systemEnvironment,
       address,
       timeoutMs: QUERY_TIMEOUT_MS,
       tls: settings.queryTls ?? null,
     });
+    if (token === null) throw thrown;
     return { token, members: await membersAt(address, { ...settings, token }) };
   }
 }
@@ -273,7 +277,8 @@ function cannotJoin(settings: ServeSettings, members: PeerMembers | undefined): 
   }
   return new CommandLineError(
     'Cannot join the cluster: none of its servers responds, or they have no leader ' +
-      `(${othersIn(settings).map(urlOf).join(', ')}). Start more of them, or correct --initial-cluster.`,
+      `(${othersIn(settings).map(urlOf).join(', ')}). Start more of them, or correct --initial-cluster. ` +
+      'If they have another --initial-cluster-token, they respond only after etcdctl member add of this server.',
   );
 }
 

@@ -73,12 +73,12 @@ export async function serve(settings: ServeSettings): Promise<void> {
 }
 
 /** Validates all certificates and returns those for peer queries. Throws InvalidOptionsError. */
-function credentialsOf({ clientTls, peerTls }: ServeSettings): TlsCredentials | null {
+function credentialsOf({ clientTls, peerTls, trustsPeerNetwork }: ServeSettings): TlsCredentials | null {
   // Ignore warnings here: the node and the ports load the certificates again, and report later problems
   // themselves.
   const ignore = () => {};
   if (clientTls !== null) new TlsCredentials(clientTls, ignore);
-  return peerTls === null ? null : new TlsCredentials(peerTls, ignore);
+  return peerTls === null ? null : new TlsCredentials(peerTls, ignore, trustsPeerNetwork);
 }
 
 async function close(server: OpenServer, settings: ServeSettings, log: Logger): Promise<void> {

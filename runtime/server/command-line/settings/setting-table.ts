@@ -126,6 +126,15 @@ export const settingTable = {
     type: allowedNames,
     text: 'a client certificate must be valid for one of these hosts',
   },
+  'peer-secret-file': {
+    type: optionalPath,
+    text: 'mutual TLS for https:// peer URLs without certificates: a file with a secret that all servers have',
+  },
+  'peer-trust-network': {
+    type: yesOrNo,
+    initial: 'no',
+    text: 'with --peer-secret-file: also work with peers without TLS, while a cluster moves to the secret',
+  },
   'peer-cert-file': {
     type: optionalPath,
     text: 'the TLS certificate for incoming and outgoing peer connections',

@@ -1,9 +1,11 @@
 /** The settings for TLS: which ports have it, and with which certificates. */
 
-import type { TlsOptions, TlsProtocol } from '../../../node/tls/tls-options.ts';
+import { MIN_TLS_SECRET_LENGTH } from '../../../node/tls/shared-secrets.ts';
+import type { SecretTls, TlsOptions, TlsProtocol } from '../../../node/tls/tls-options.ts';
 import { type Endpoint, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';
 import { CommandLineError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
+import { secretsInFile } from './secrets-file.ts';
 import type { ServerAddresses } from './server-addresses.ts';
 import type { ParsedSettings } from './setting-table.ts';
 import type { SettingNote } from './setting-value.ts';
@@ -30,8 +32,33 @@ export function tlsSettings(
     /** The TLS options of the client ports with an https:// URL, or null if there is no such port. */
     clientTls: tlsOf('', gathered, parsed, [...listenClients, ...listenMetrics, ...listenLibrary]),
     /** Null if the servers connect to each other without TLS. */
-    peerTls: tlsOf('peer-', gathered, parsed, [listenPeers]),
+    peerTls: peerSecretOf(parsed, listenPeers) ?? tlsOf('peer-', gathered, parsed, [listenPeers]),
+    /** Without a secret, the URLs and the certificates decide who is admitted, as in etcd. */
+    trustsPeerNetwork: parsed['peer-secret-file'] === undefined || parsed['peer-trust-network'],
   };
+}
+
+function peerSecretOf(parsed: ParsedSettings, listenPeers: Endpoint): SecretTls | null {
+  const path = parsed['peer-secret-file'];
+  if (path === undefined) {
+    if (!parsed['peer-trust-network']) return null;
+    throw new CommandLineError(
+      'Cannot use --peer-trust-network without --peer-secret-file. Add that, or remove it.',
+    );
+  }
+  const refuse = (reason: string) => new CommandLineError(`Cannot use --peer-secret-file: ${reason}`);
+  if (listenPeers.isTls !== true)
+    throw refuse(`${urlOf(listenPeers)} would not be protected. Write https:// in all peer URLs.`);
+  const other = certificateSettings('peer-').find((name) => parsed[name]);
+  if (other !== undefined)
+    throw refuse(`--${other} is for certificates, which a secret replaces. Remove one.`);
+  if (parsed['tls-max-version'] === 'TLSv1.2') throw refuse('it needs TLS 1.3. Remove --tls-max-version.');
+  return { secret: secretsInFile('peer-secret-file', path, MIN_TLS_SECRET_LENGTH) };
+}
+
+function certificateSettings(side: Side) {
+  const names = ['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth', 'auto-tls'] as const;
+  return [...names.map((name) => `${side}${name}` as const), ...restrictionSettings[side]];
 }
 
 /** Warns about settings for the protocol that no connection uses. */
@@ -128,10 +155,7 @@ function protocolOf(parsed: ParsedSettings): TlsProtocol {
  * Throws if a TLS setting is given although every URL is http://, because the operator evidently expects TLS.
  */
 function throwIfTlsUnused(side: Side, gathered: GatheredSettings, parsed: ParsedSettings): void {
-  const names = ['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth', 'auto-tls'] as const;
-  const given = [...names.map((name) => `${side}${name}` as const), ...restrictionSettings[side]].find(
-    (name) => parsed[name],
-  );
+  const given = certificateSettings(side).find((name) => parsed[name]);
   if (given === undefined) return;
   throw new CommandLineError(
     `Cannot use ${gathered.get(given)?.source ?? `--${given}`}: ` +

@@ -30,15 +30,17 @@ describe('two servers reject each other, and both say why,', () => {
     const [first, second] = await pair(certificateDirectory(authority), undefined);
 
     expect((await first.problem('tlsFailed')).detail).toContain('it does not use TLS, and this server does');
-    expect((await second.problem('tlsFailed')).detail).toMatch(/^A server with TLS dialled .* to none\.$/);
+    expect((await second.problem('tlsFailed')).detail).toMatch(
+      /^A server with TLS dialled .* to all servers of the cluster\.$/,
+    );
   });
 
   it('if only the dialled one uses TLS', async () => {
     const [first, second] = await pair(undefined, certificateDirectory(authority));
 
-    expect((await first.problem('tlsRequired')).detail).toContain('n2 of cluster test, which requires TLS');
+    expect((await first.problem('tlsRequired')).detail).toContain('is a server, which requires TLS');
     expect((await second.problem('tlsRequired')).detail).toMatch(
-      /^n1 of .* refused: it does not use TLS\. Give /,
+      /^n1, .* refused: it does not use TLS\. Give /,
     );
   });
 
@@ -52,7 +54,7 @@ describe('two servers reject each other, and both say why,', () => {
     const text = 'which does not trust the certificate of this server';
     expect((await first.problem('untrustedCertificate')).detail).toContain(text);
     expect((await second.problem('untrustedCertificate')).detail).toMatch(
-      /^n1 .* an unknown authority\. Give /,
+      /^n1, .* an unknown authority\. Give /,
     );
   });
 });

@@ -100,7 +100,7 @@ it('in Kubernetes, three servers bootstrap the cluster, and later ones add thems
     };
     return execFileSync('sh', ['-c', data['start.sh']], { env, encoding: 'utf8' }).split('\n').slice(0, -1);
   };
-  const peer = (number: number) => `raftchart-${number}=http://raftchart-${number}.raftchart-peers:2380`;
+  const peer = (number: number) => `raftchart-${number}=https://raftchart-${number}.raftchart-peers:2380`;
   const three = [0, 1, 2].map(peer).join(',');
 
   expect(run('raftchart-1')).toEqual([`raftchart serve ${three}`]);

@@ -16,7 +16,8 @@ export class HostPoller implements Poller {
   readonly #urls: readonly string[];
   readonly #client: ClusterClient;
   readonly #sampler = new HostSampler();
-  #cluster: string | undefined;
+  #history: string | undefined;
+  #hasAnswer = false;
 
   constructor(urls: readonly string[], client = new ClusterClient()) {
     this.#client = client;
@@ -27,11 +28,12 @@ export class HostPoller implements Poller {
     const answers = await pollAll(this.#client, this.#urls, POLL_TIMEOUT_MS);
     for (const [url, answer] of answers) {
       if ('reason' in answer) continue;
-      this.#cluster ??= answer.cluster;
-      if (answer.cluster !== this.#cluster)
+      this.#hasAnswer = true;
+      this.#history ??= answer.history;
+      if (answer.history !== undefined && answer.history !== this.#history)
         answers.set(url, { reason: 'a host of another cluster has its address', isOtherPage: true });
     }
-    return this.#cluster === undefined ? [] : [this.#sampler.take(Date.now(), answers)];
+    return this.#hasAnswer ? [this.#sampler.take(Date.now(), answers)] : [];
   }
 }
 
@@ -59,14 +61,14 @@ export async function checkHosts(
 function checkCompatible(
   hosts: ReadonlyMap<string, HostHealth>,
   url: string,
-  { id, cluster }: HostHealth,
+  { id, history }: HostHealth,
 ): void {
   for (const [otherUrl, other] of hosts) {
     const because = (reason: string) =>
       new Error(visibleText(`Cannot show ${otherUrl} with ${url}: ${reason}`));
-    if (other.cluster !== cluster)
+    if (history !== undefined && other.history !== undefined && other.history !== history)
       throw because(
-        `${other.id} has the cluster token "${other.cluster}", and ${id} has "${cluster}". Name the hosts of one ` +
+        `${other.id} and ${id} belong to different clusters. Name the hosts of one ` +
           'cluster, and start another inspector for the others, with --port.',
       );
     if (other.id === id) throw because(`both are the host ${id}. Name each host once.`);

@@ -18,7 +18,7 @@ export interface HostHealth {
   readonly format: typeof HOST_HEALTH.format;
   readonly version: typeof HOST_HEALTH.version;
   readonly id: string;
-  /** The id of the cluster's history, which unlike its token admits nobody. Absent until the host knows it. */
+  /** Identifies the cluster without revealing its token. Absent until the host has learned it. */
   readonly history?: string | undefined;
   /** The other hosts: those of `peers` and of the tables, and the voters of all groups. */
   readonly hosts: readonly { readonly id: string; readonly isReachable: boolean }[];

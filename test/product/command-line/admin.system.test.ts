@@ -368,6 +368,33 @@ describe('access', () => {
     expect((await listAs('worker')).stderr).toContain("it requires an operator's certificate");
   });
 
+  it("uses an operator's secret for TLS, and is denied with the TLS secret of clients", async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const [ofClients, ofOperators] = ['the secret of the clients', 'the secret of the operators'];
+    const secrets = { tls: { secret: ofClients }, admin: { secrets: [ofOperators] } };
+    await cluster.node('n1', { clients: { listen: cluster.endpointOf('n1'), ...secrets } });
+
+    expect(await operatorOf(cluster, ['n1'], ofOperators).admin('list')).toMatchObject({ code: 0 });
+    expect((await operatorOf(cluster, ['n1'], ofClients).admin('list')).text).toContain(
+      'the secret is wrong',
+    );
+  });
+
+  it('sends its secret in the clear outside loopback only with --trust-network', async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const secret = 'the secret of the operators';
+    await cluster.node('n1', { clients: { listen: cluster.endpointOf('n1'), admin: { secrets: [secret] } } });
+    const { admin } = operatorOf(cluster, ['n1'], secret);
+    // This short form of the address does not count as loopback.
+    const words = ['list', '--endpoints', cluster.endpointOf('n1').replace('127.0.0.1', '127.1')];
+
+    expect(await admin(...words)).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('--trust-network'),
+    });
+    expect(await admin(...words, '--trust-network')).toMatchObject({ code: 0 });
+  });
+
   it('takes the secret from a file', async () => {
     const { cluster } = await withKeys('n1');
     const file = join(newDirectory(), 'secret');

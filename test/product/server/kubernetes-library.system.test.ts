@@ -26,7 +26,8 @@ function commandsOf(heading: string): string {
 /** Prints a line for each acknowledged write until stdin ends. A failed write ends it with code 1. */
 const writer = `
 import { connect, openMachine } from 'raftchart/client';
-const options = { endpoints: [process.argv[2]], tls: { secret: process.env.CLIENT_SECRET }, requestTimeoutMs: ${HUNG_MS} };
+const tls = { secret: process.env.CLIENT_SECRET };
+const options = { endpoints: [process.argv[2]], tls, requestTimeoutMs: ${HUNG_MS} };
 const client = connect(options);
 process.stdin.resume();
 while (!process.stdin.readableEnded) {

@@ -59,6 +59,5 @@ test.for(['http', 'https'])('with %s, three pods get ready, and a fourth joins',
     const { output } = pods.current(pod).running;
     expect(output).toContain(`"clientEndpoints":["${scheme}://${pod}.raftchart-peers.${NAMESPACE}.svc:`);
     expect(output).not.toContain('no effect');
-    expect(output.includes('"event":"withoutTls"')).toBe(scheme === 'http');
   }
 });

@@ -23,7 +23,7 @@ const libraries = { current: { ...current, client }, released: (await loadReleas
 
 type Library = (typeof libraries)['current'];
 type Kind = 'openNode' | 'openHost';
-type Options = Pick<current.OpenNodeOptions, 'machines' | 'onFailure'>;
+type Options = Pick<current.OpenNodeOptions, 'machines' | 'onFailure' | 'tls' | 'trustNetwork'>;
 
 /** The machine whose calls are in the logs of format 6. */
 const shopOf = ({ defineMachine, map }: Library) =>

@@ -39,6 +39,3 @@ export function memberMessage({ id, name, peerUrls, clientUrls, isLearner }: Lis
 function textOf(text: ByteString): string {
   return Buffer.from(bytesOf(text)).toString('utf8');
 }
-
-/** The names that leaders give to added members: 16 hexadecimal digits. */
-export const ADDED_MEMBER_NAME = /^[1-9a-f][0-9a-f]{15}$/;

@@ -7,8 +7,8 @@ import { BackendClient } from '../etcd/backend-client.ts';
 import { BackgroundHash } from '../etcd/corruption/background-hash.ts';
 import type { EtcdBackend } from '../etcd/etcd-backend.ts';
 import { leaseTimes } from '../etcd/leases/leader-of-leases.ts';
+import { ADDED_MEMBER_NAME } from './added-member-name.ts';
 import { MemberChanges } from './member-changes.ts';
-import { ADDED_MEMBER_NAME } from './member-list.ts';
 import type { MemberRules } from './member-rules.ts';
 import {
   decodePeerQuery,

@@ -13,8 +13,10 @@ import {
   openTable,
 } from '../../../../runtime/entry-points/client.ts';
 import type { ClientPortOptions } from '../../../../runtime/node/client-port/open-client-port.ts';
+import { diallersOf } from '../../../../runtime/node/clients/connect.ts';
 import { nodeMetrics } from '../../../../runtime/node/metrics/node-metrics.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { systemClientEnvironment } from '../../../../runtime/node/system/system-client-environment.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { HUNG_MS } from '../../../product/server/eventually.ts';
@@ -94,6 +96,49 @@ describe('with TLS', () => {
   });
 });
 
+describe('with a TLS secret', () => {
+  const tls = { secret: 'the secret of the clients' };
+  const read = (client: ReturnType<typeof connect>) => openMap(client, 'prices').get('pear');
+
+  it('the port admits only clients that have it, even with trustNetwork', async () => {
+    const { open, client } = await member({ tls });
+    await open({ trustNetwork: true });
+
+    expect(await read(client({ tls }))).toBeUndefined();
+    await expect(read(client())).rejects.toThrow('it requires TLS');
+    await expect(read(client({ tls: { secret: 'the secret of a stranger' } }))).rejects.toMatchObject({
+      name: 'AccessDeniedError',
+      message: expect.stringContaining('it does not have the same TLS secret'),
+    });
+  });
+
+  it('clients that have only `secrets` are admitted until trustNetwork is removed', async () => {
+    const { open, client, options } = await member({ tls, secrets: ['secret'] });
+    const moving = await open({ trustNetwork: true });
+    const moved = client({
+      secret: 'secret',
+      tls: { secret: ['a secret that no member has yet', tls.secret] },
+    });
+
+    expect(await read(client({ secret: 'secret' }))).toBeUndefined();
+    expect(await read(moved)).toBeUndefined();
+    await expect(read(client({ secret: 'wrong' }))).rejects.toThrow('the secret is wrong');
+    await moving.stop();
+    await open({ trustNetwork: true, clients: { ...options.clients, trustNetwork: false } });
+
+    await expect(read(client({ secret: 'secret' }))).rejects.toThrow('it requires TLS');
+    expect(await read(moved)).toBeUndefined();
+  });
+});
+
+it('a client sends no secret in the clear to an address outside loopback that a member has named', () => {
+  const options = { endpoints: ['127.0.0.1:1'], secret: 'secret' };
+  const { network } = systemClientEnvironment;
+
+  expect(diallersOf(network, options).dialler('shop.example:1')).toBeUndefined();
+  expect(diallersOf(network, { ...options, trustNetwork: true }).dialler('shop.example:1')).toBeDefined();
+});
+
 it('a client verifies the certificate at a learned address for the host of that address', async () => {
   const { certFile, keyFile, trustedCaFile } = certificateDirectory(makeAuthority());
   const { open, client, options } = await member({ tls: { certFile, keyFile } });
@@ -115,12 +160,20 @@ describe('openNode', () => {
   it.each([
     [{ listen: '0.0.0.0:1' }, 'without authentication'],
     [{ listen: '0.0.0.0:1', tls: { selfSigned: true } }, 'without authentication'],
+    [{ listen: '0.0.0.0:1', secrets: ['secret'] }, 'could read clients.secrets'],
+    [{ listen: '0.0.0.0:1', secrets: ['secret'], tls: { selfSigned: true } }, 'could read clients.secrets'],
+    [{ tls: { secret: undefined } }, 'check that the variable is set'],
+    [
+      { tls: { secret: 'x'.repeat(16) }, admin: { secrets: ['x'.repeat(16)] } },
+      'clients have one of its secrets',
+    ],
+    [{ tls: { secret: 'x'.repeat(16) }, admin: { secrets: ['short'] } }, 'its secrets are TLS secrets too'],
     [{ listen: undefined }, 'that is not an address'],
     [{ advertise: 'shop.example' }, 'clients.advertise'],
     [{ secrets: [] }, 'at least one secret'],
     [{ secrets: 'secret' }, 'at least one secret'],
     [{ secrets: [undefined] }, 'check that the variable is set'],
-    [{ secret: 'secret' }, 'Did you mean secrets?'],
+    [{ secret: 'secret' }, 'Did you mean clients.tls.secret?'],
     [{ limitsPerClient: { maxLockRequests: 0 } }, 'clients.limitsPerClient.maxLockRequests'],
   ])('refuses the option clients %j before it opens anything', async (clients, words) => {
     const { open, options } = await member(clients as never);
@@ -147,6 +200,9 @@ it.each([
   [{ endpoints: '127.0.0.1:1' }, 'endpoints must list'],
   [{ endpoints: ['127.0.0.1'] }, 'that is not an address'],
   [{ endpoints: ['127.0.0.1:1'], secret: '' }, 'a secret must be'],
+  [{ endpoints: ['0.0.0.0:1'], secret: 'secret' }, 'Cannot send the secret to 0.0.0.0:1'],
+  [{ endpoints: ['0.0.0.0:1'], secret: 'secret', tls: { selfSigned: true } }, 'Cannot send the secret'],
+  [{ endpoints: ['127.0.0.1:1'], tls: { secret: undefined } }, 'check that the variable is set'],
   [{ endpoints: ['127.0.0.1:1'], id: '' }, 'the id of a client'],
   [{ endpoints: ['127.0.0.1:1'], tls: { certFile: 'cert.pem' } }, 'both tls.certFile and tls.keyFile'],
 ])('connect refuses the options %j', (options, words) => {

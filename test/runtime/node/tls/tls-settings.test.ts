@@ -1,15 +1,40 @@
 /** The TLS flags, and the URLs that they require. */
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { gatherSettings } from '../../../../runtime/server/command-line/settings/gathered-settings.ts';
 import { serveSettings } from '../../../../runtime/server/command-line/settings/serve-settings.ts';
 import { openPortsWarning } from '../../../../runtime/server/command-line/settings/tls-settings.ts';
+import { newDirectory } from '../../../setup/new-directory.ts';
 
 const settingsFrom = (flags: Readonly<Record<string, string>>) => serveSettings(gatherSettings(flags, {}));
 
 const client = { 'listen-client-urls': 'https://127.0.0.1:2379' };
 const peer = { 'listen-peer-urls': 'https://127.0.0.1:2380' };
 const pair = { 'cert-file': 'a.crt', 'key-file': 'a.key' };
+
+describe('--peer-secret-file', () => {
+  const secrets = ['the next secret of the peers', 'the old secret of the peers'];
+  function withFile(text = secrets.join('\r\n')) {
+    const path = join(newDirectory(), 'secret');
+    writeFileSync(path, text);
+    return { 'peer-secret-file': path };
+  }
+
+  it('has a secret on each line, and admits peers without TLS only with --peer-trust-network', () => {
+    const flags = { ...peer, ...withFile() };
+
+    expect(settingsFrom(flags)).toMatchObject({ peerTls: { secret: secrets }, trustsPeerNetwork: false });
+    expect(settingsFrom({ ...flags, 'peer-trust-network': 'yes' }).trustsPeerNetwork).toBe(true);
+  });
+
+  it('is refused with an http:// URL, with certificates, and with a short secret', () => {
+    expect(() => settingsFrom(withFile())).toThrow('Write https:// in all peer URLs');
+    expect(() => settingsFrom({ ...peer, ...withFile(), 'peer-auto-tls': 'yes' })).toThrow('Remove one');
+    expect(() => settingsFrom({ ...peer, ...withFile('short') })).toThrow('fewer than 16 characters');
+  });
+});
 
 describe('the TLS settings', () => {
   it('match etcd’s, including its environment variables', () => {

@@ -36,6 +36,8 @@ export interface ServerOptions {
   readonly lookup?: HostLookup;
   readonly onPeerQuery?: (query: Uint8Array) => Promise<Uint8Array>;
   readonly tls?: TlsOptions;
+  readonly trustNetwork?: boolean;
+  readonly awaitsJoiner?: TcpTransportOptions['awaitsJoiner'];
   readonly clusterVersion?: ClusterVersion;
   readonly screening?: PeerScreening;
   readonly admission?: NonNullable<TcpTransportOptions['admission']>;

@@ -288,6 +288,23 @@ it('a joining server gets the member list, and learns which members have already
   await expect(queries.answer(Buffer.from('what?'))).rejects.toThrow('unknown type');
 });
 
+it('a joiner is awaited only at the URL of an added member, until that has started', async () => {
+  const node = new FakeNode();
+  const added = 'f'.repeat(16);
+  node.members = [
+    memberOf(n1, 'n1', { peerUrls: ['http://founder:1'] }),
+    memberOf(2n, added, { peerUrls: ['http://added:1'] }),
+  ];
+  const queries = new PeerQueryHandler();
+  queries.open(node, { maxLearners: 1 });
+  const awaited = () =>
+    Promise.all(['added', 'founder', 'other'].map((host) => queries.awaitsJoiner(`http://${host}:1`)));
+
+  expect(await awaited()).toEqual([true, false, false]);
+  await announce(node, { member: added, name: 'n2', clientUrls: [] }, neverAborted);
+  expect(await awaited()).toEqual([false, false, false]);
+});
+
 it('all member calls are available in JSON', async () => {
   const [status, text] = await post(`${served.url}/v3/cluster/member/add`, {
     peerURLs: [url],

@@ -73,7 +73,8 @@ it('the example of a service is ready, has metrics, and ends at SIGTERM while a 
     .replace(/peers: .*,/, `peers: { n1: '127.0.0.1:${port}' },`)
     .replace('9090', `${port + 1}, '127.0.0.1'`);
   writeFileSync(join(folder, 'service.js'), code);
-  const service = new TestProcess([process.execPath, 'service.js'], { cwd: folder, stdio: 'inherit' });
+  const env = { ...process.env, PEER_SECRET: 'the secret of the peers' };
+  const service = new TestProcess([process.execPath, 'service.js'], { cwd: folder, env, stdio: 'inherit' });
   const get = (path: string) => fetch(`http://127.0.0.1:${port + 1}${path}`).catch(() => undefined);
 
   while (service.isRunning && !(await get('/readyz'))?.ok) await pollPause();

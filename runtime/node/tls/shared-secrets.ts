@@ -16,8 +16,11 @@ import type { SecretTls } from './tls-options.ts';
 
 export const MIN_TLS_SECRET_LENGTH = 16;
 
-/** Node binds a pre-shared key to SHA-256, so a suite with another hash cannot use it. */
-const PROTOCOL = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;
+/**
+ * Node binds a pre-shared key to SHA-256, so a suite with another hash cannot use it. Some builds prefer a
+ * curve that makes a handshake five times slower, and each query has a handshake of its own.
+ */
+const PROTOCOL = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256', ecdhCurve: 'X25519' } as const;
 
 /** All releases must derive the same key. A recorded handshake lets others test guesses, so each is slow. */
 const SALT = 'raftchart tls secret';

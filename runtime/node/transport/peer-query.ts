@@ -148,7 +148,7 @@ export async function clusterIdAt(
   const connection = new QueryConnection(options);
   const asking = connection.exchange(hello, options.timeoutMs, (...frame) => {
     const reply = decodeReply(...frame);
-    return typeof reply === 'object' && 'clusterId' in reply ? reply.clusterId : new Error(NOT_RAFTCHART);
+    return (typeof reply === 'object' ? reply.clusterId : null) ?? new Error(NOT_RAFTCHART);
   });
   const clusterId = await asking.finally(() => connection.close());
   return clusterId === UNDISCLOSED ? null : clusterId;

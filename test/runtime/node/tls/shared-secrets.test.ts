@@ -124,6 +124,7 @@ describe('a rejection names neither the cluster, the server nor its history', ()
   it.each<[string, Uint8Array, Security]>([
     ['wrongCluster', encodeHello(stranger), {}],
     ['wrongVersion', withByte(8), {}],
+    ['wrongVersion', withByte(9), {}],
     ['notRaftchart', Uint8Array.of(0x16, 3, 1, 0, 0), {}],
     ['tlsRequired', hello, knowing(OLD)],
   ])('for %s', async (refusal, bytes, security) => {

@@ -1,7 +1,7 @@
 import { pino } from 'pino';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { settleIdentity } from '../../../runtime/node/data-directory/identity/identity-file.ts';
-import { openNode } from '../../../runtime/node/open/open-node.ts';
+import { awaitsJoiner, openNode } from '../../../runtime/node/open/open-node.ts';
 import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
 import { type Endpoint, hostAndPort } from '../../../runtime/node/transport/endpoint.ts';
 import { encodeMembers } from '../../../runtime/server/api/peers/peer-queries.ts';
@@ -40,6 +40,7 @@ async function memberOf(clusterToken: string, addedUrl: string) {
     clusterToken,
     peers: { n1: hostAndPort(address) },
     onPeerQuery: async () => encodeMembers([{ nodeId: 'added', peerUrls: [addedUrl], hasRun: false }]),
+    ...{ [awaitsJoiner]: async (url: string) => url === addedUrl },
     onProblem: (problem) => problems.push(problem),
   });
   onTestFinished(() => node.stop());
@@ -63,14 +64,17 @@ it('a new member takes the token of the cluster that has added it, which reports
   expect(own.problems).toEqual([]);
 });
 
-it('a server does not join a cluster that has not added it', async () => {
-  const other = await memberOf('other', 'http://127.0.0.1:2');
+it.each([
+  ['raftchart', 'its members are at http://127.0.0.1:2, and none is at'],
+  ['other', 'they respond only after etcdctl member add'],
+])('a server does not join a cluster with the token %s that has not added it', async (token, words) => {
+  const other = await memberOf(token, 'http://127.0.0.1:2');
   // The deadline is computed from 1970, so the first attempt is also the last.
   vi.spyOn(Date, 'now').mockReturnValueOnce(0);
 
   const joining = membershipOf(joiningWith([other.address]), silent);
 
-  await expect(joining).rejects.toThrow('its members are at http://127.0.0.1:2, and none is at');
+  await expect(joining).rejects.toThrow(words);
 });
 
 it("a server does not take the token from the directory of a library's node", async () => {

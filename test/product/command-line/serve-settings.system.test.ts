@@ -173,6 +173,7 @@ describe('a setting', () => {
     expect(settingsFrom({ ...open, 'library-secrets-file': file }).libraryPort).toEqual({
       listen: '0.0.0.0:2400',
       secrets: ['old', 'new'],
+      trustNetwork: true,
     });
   });
 

@@ -133,6 +133,11 @@ export class MixedMembers {
     expect(this.#problems.join()).not.toMatch(/otherHistory|otherFounders|lostData/);
   }
 
+  /** Closes a node without the delay of an election. */
+  async handOver(id: string): Promise<void> {
+    await (defined(this.#members.get(id)).target as current.RaftNode).close({ handOver: true });
+  }
+
   addAt(id: string, sku: string) {
     return add(defined(this.#members.get(id)), sku);
   }

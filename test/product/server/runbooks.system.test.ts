@@ -97,10 +97,15 @@ const newMachine = async () => new Machine(await freePortRun(2));
 async function restoreCluster(source: Machine, restore: string, launch: Launch) {
   const firstPort = await freePortRun(6);
   const file = /\w+\.db/.exec(restore)?.[0] ?? '';
-  const settings = { RAFTCHART_INITIAL_CLUSTER: /n1=\S+/.exec(restore)?.[0] ?? '' };
+  const settings = {
+    RAFTCHART_INITIAL_CLUSTER: /n1=\S+/.exec(restore)?.[0] ?? '',
+    RAFTCHART_LISTEN_PEER_URLS: 'https://0.0.0.0:2380',
+    RAFTCHART_PEER_SECRET_FILE: 'peer-secret',
+  };
   const start = async (number: number) => {
     const machine = new Machine(firstPort, number);
     cpSync(join(source.root, file), join(machine.root, file));
+    writeFileSync(join(machine.root, 'peer-secret'), 'the secret of the peers');
     await machine.run(restore).succeeded();
     return { machine, server: await machine.start(launch, settings) };
   };

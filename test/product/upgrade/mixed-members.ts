@@ -23,7 +23,7 @@ const libraries = { current: { ...current, client }, released: (await loadReleas
 
 type Library = (typeof libraries)['current'];
 type Kind = 'openNode' | 'openHost';
-type Options = Pick<current.OpenNodeOptions, 'machines' | 'onFailure'>;
+type Options = Pick<current.OpenNodeOptions, 'machines' | 'onFailure' | 'tls' | 'trustNetwork'>;
 
 /** The machine whose calls are in the logs of format 6. */
 const shopOf = ({ defineMachine, map }: Library) =>
@@ -131,6 +131,11 @@ export class MixedMembers {
     for (const peers of this.#reachable.values())
       await expect.poll(() => peers.size).toBe(this.#members.size - 1);
     expect(this.#problems.join()).not.toMatch(/otherHistory|otherFounders|lostData/);
+  }
+
+  /** Closes a node without the delay of an election. */
+  async handOver(id: string): Promise<void> {
+    await (defined(this.#members.get(id)).target as current.RaftNode).close({ handOver: true });
   }
 
   addAt(id: string, sku: string) {

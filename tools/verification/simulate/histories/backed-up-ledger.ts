@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { saveBackup } from '../../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../../runtime/node/backup/backup-file.ts';
 import { askCluster } from '../../../../runtime/node/clients/admin-client.ts';
@@ -12,6 +13,7 @@ import { ADMIN_SECRET, type ClientProgram, PORTS } from '../hosts/client-program
 import { ignoreRaftError } from '../restore-check.ts';
 import type { SiteMachine } from './site-machine.ts';
 
+export const CLIENTS = [0, 1];
 const LEDGER = 'ledger';
 const NIGHTLY = resolve('/nightly.backup');
 const MAX_THINK_TICKS = 300;
@@ -19,6 +21,9 @@ const MAX_THINK_TICKS = 300;
 /** A file has values as JSON, whether they are of a map or of a table. */
 const entriesIn = (file: Buffer | undefined): string[] =>
   file?.toString('latin1').match(/"entry \d+"/g) ?? [];
+
+const endpointOf = ({ address }: SiteMachine) => `${address}:${PORTS.clients}`;
+const leads = (node: RaftNode) => node.status().leaderId === node.id;
 
 export class Ledger {
   /** What the nightly file has held, the latest last. */
@@ -29,33 +34,60 @@ export class Ledger {
   /** Why a client's call has last failed. */
   lastError = '';
   readonly #program: ClientProgram;
+  /** Those of the clients that are meant to run. */
+  #endpoints: readonly string[] = [];
+  #jobToken = 0;
   #lastJob: Promise<unknown> = Promise.resolve();
 
   constructor(program: ClientProgram) {
     this.#program = program;
   }
 
-  /** Runs for ever. A client that moves to an earlier or an empty history sees its token fall. */
-  async runClient(number: number): Promise<never> {
+  /** Ends the clients, and starts new ones that know these machines. */
+  restartClients(machines: readonly SiteMachine[]): void {
+    this.#endpoints = machines.map(endpointOf);
+    for (const number of CLIENTS) void this.#runClient(number, this.#endpoints);
+  }
+
+  /** A client that moves to another history sees its token fall, or misses its last entry. */
+  async #runClient(number: number, endpoints: readonly string[]): Promise<void> {
     const program = this.#program;
     const { world } = program;
-    const random = world.random.fork(`ledger/${number}`);
-    const client = program.connect(`client ${number}`, 2000);
+    const random = world.random.fork(`ledger/${number}/${this.entryCount}`);
+    const client = program.connect(`client ${number}`, 2000, endpoints);
+    const ledger = openMap(client, LEDGER);
+    let acknowledged: string | null = null;
     const append = async ({ token }: { readonly token: number }) => {
       const highest = this.tokens[number] ?? 0;
       if (token <= highest) world.fail('token', null, `A client has got ${token} after ${highest}.`);
       this.tokens[number] = token;
+      if (acknowledged !== null && (await ledger.get(acknowledged)) === undefined)
+        world.fail('moved', null, `A client no longer finds its ${acknowledged}.`);
       const entry = `entry ${++this.entryCount}`;
-      await openMap(client, LEDGER).set(entry, entry);
+      await ledger.set(entry, entry);
+      acknowledged = entry;
     };
     const remember = (cause: unknown) => {
       this.lastError = String(cause);
       throw cause;
     };
-    for (; ; await program.sleep(random.below(MAX_THINK_TICKS)))
+    for (; this.#endpoints === endpoints; await program.sleep(random.below(MAX_THINK_TICKS)))
       await program.call('append', () =>
         client.locks.request(`lock ${number}`, { ttlMs: 2000 }, append).catch(remember),
       );
+    await client.close();
+  }
+
+  /** Runs a job on the node that leads. */
+  async runJob(machines: readonly SiteMachine[]): Promise<boolean> {
+    const leader = machines.find(({ member }) => member instanceof RaftNode && leads(member));
+    if (!(leader?.member instanceof RaftNode)) return false;
+    const token = await leader.member.whileLeading((leadership) => leadership.token);
+    if (token === undefined) return false;
+    if (token <= this.#jobToken)
+      this.#program.world.fail('token', leader.address, `A job has got ${token} after ${this.#jobToken}.`);
+    this.#jobToken = token;
+    return true;
   }
 
   /** Lets the program of a host add an entry to a table. */
@@ -92,7 +124,7 @@ export class Ledger {
     const { environment } = this.#program;
     const options = {
       environment,
-      endpoints: machines.map(({ address }) => `${address}:${PORTS.clients}`),
+      endpoints: machines.map(endpointOf),
       secret: ADMIN_SECRET,
     };
     return askCluster(options, request, chunk && { chunk }, 0);

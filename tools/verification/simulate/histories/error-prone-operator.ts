@@ -4,7 +4,7 @@ import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { AdminStatus } from '../../../../runtime/node/client-port/admin/admin-status.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { type ClientProgram, PORTS } from '../hosts/client-program.ts';
-import { Ledger } from './backed-up-ledger.ts';
+import { CLIENTS, Ledger } from './backed-up-ledger.ts';
 import type { Setup, SiteMachine } from './site-machine.ts';
 
 const SIZE = 3;
@@ -37,6 +37,8 @@ export class ErrorProneOperator {
   readonly #random: SeededRandom;
   /** Those of the cluster that is meant to run. */
   #members: readonly SiteMachine[];
+  /** Those on which a restore is being rehearsed. */
+  #drilled: readonly SiteMachine[] = [];
   #hasCrashes = false;
 
   constructor(machines: readonly SiteMachine[], program: ClientProgram) {
@@ -53,17 +55,18 @@ export class ErrorProneOperator {
     const random = this.#random;
     const founderCount = random.between(1, SIZE);
     await this.#found(founderCount);
-    for (const number of [0, 1]) void this.ledger.runClient(number);
+    this.#restartClients();
     await this.#expectService();
     await this.#until('backup', 'No first backup succeeds.', () =>
       this.ledger.backUp(random.pick(this.#members)),
     );
-    void this.#repeat('nights', (each) => this.ledger.backUp(each.pick(this.#machines)));
+    void this.#repeat('nights', (each) => this.ledger.backUp(each.pick(this.#inProduction)));
     if (plan.slips?.usesTable)
       void this.#repeat('rows', (each) => this.ledger.addRow(each.pick(this.#machines)));
     void this.#repeat('crashes', (each) => this.#hasCrashes && each.pick(this.#machines).restart());
     if (founderCount === SIZE && random.chance(0.7)) await this.#replaceFounders();
     for (const endTick = timeline.tick + plan.ticks; timeline.tick < endTick; ) {
+      if (random.chance(0.3)) await this.#drill();
       if (random.chance(0.5)) await this.#wipeFounder();
       else if (plan.slips?.isOnNodes && random.chance(0.6)) await this.#force();
       const file = await this.#restore();
@@ -167,21 +170,52 @@ export class ErrorProneOperator {
     for (const machine of removed) machine.switchOff();
   }
 
-  /** The option is in settings that all members share. They start together, or one after the other. */
+  /** The backup is restored with the same token on the other machines. Then the cluster has an outage. */
+  async #drill(): Promise<void> {
+    const others = this.#machines.filter((machine) => !this.#members.includes(machine));
+    this.#note(`drill on ${others.map(({ address }) => address)}`);
+    this.#drilled = others;
+    for (const machine of others) machine.install(setupOf(machine, others), this.ledger.files.at(-1));
+    for (const machine of others) machine.switchOn();
+    await this.#expectWrites(others);
+    for (const machine of this.#members) machine.switchOff();
+    await this.#pause();
+    await this.#pause();
+    for (const machine of this.#members) machine.switchOn();
+    await this.#expectService();
+    for (const machine of others) machine.uninstall();
+    this.#drilled = [];
+  }
+
+  get #inProduction(): readonly SiteMachine[] {
+    return this.#machines.filter((machine) => !this.#drilled.includes(machine));
+  }
+
+  /**
+   * The option is in settings that all members share. They start together, or one after the other. The first
+   * has missed the latest fencing tokens.
+   */
   async #force(): Promise<void> {
     this.#note('force all');
+    const [lagging, ...current] = this.#random.sample(this.#members, SIZE) as [SiteMachine, ...SiteMachine[]];
+    lagging.switchOff();
+    await this.#pause(false);
+    await this.#expectService(current);
+    await this.#until('majority', 'No job runs.', () => this.ledger.runJob(current));
     for (const machine of this.#machines) machine.switchOff();
     await this.#pause();
-    // The survivor may lack the latest writes.
-    this.ledger.tokens.length = 0;
     const isTogether = this.#random.chance(0.5);
-    for (const machine of this.#random.sample(this.#members, SIZE)) {
+    for (const machine of [lagging, ...current]) {
       machine.setup = { ...(machine.setup as Setup), forceNewCluster: true };
       machine.slip = 'forced';
       machine.switchOn();
       if (!isTogether) await this.#pause(false);
     }
-    await this.#expectOneCluster(this.#members, 1);
+    const forced = await this.#expectOneCluster(this.#members, 1);
+    if (forced.length > 0) {
+      await this.#expectNewCluster(forced);
+      await this.#until('majority', 'No job runs.', () => this.ledger.runJob(forced));
+    }
     // A member that booted later with the option, alone, would be forced, and nothing can prevent that.
     for (const machine of this.#members) machine.switchOff();
     for (const machine of this.#members)
@@ -196,7 +230,7 @@ export class ErrorProneOperator {
       machine.switchOn();
       await this.#pause();
     }
-    await this.#expectService();
+    await this.#expectNewCluster();
   }
 
   /** Its volume is not mounted, perhaps after a power failure, from which it returns first. */
@@ -261,7 +295,7 @@ export class ErrorProneOperator {
   async #correct(slipped: readonly SiteMachine[], restore: (machine: SiteMachine) => void): Promise<void> {
     for (const machine of slipped) restore(machine);
     for (const machine of slipped) machine.switchOn();
-    await this.#expectService();
+    await this.#expectNewCluster();
   }
 
   /** A forgotten member boots again, or a whole site. Then the right cluster restarts. */
@@ -277,12 +311,26 @@ export class ErrorProneOperator {
     await this.#expectService();
   }
 
+  /** The old clients get time to move to these members, which they must not do. New ones are served. */
+  async #expectNewCluster(members = this.#members): Promise<void> {
+    await this.#expectWrites(members);
+    await this.#pause(false);
+    this.#restartClients();
+    await this.#expectService(members);
+  }
+
+  /** They also know the machines that are off, on which other histories may run later. */
+  #restartClients(): void {
+    const isKnown = (machine: SiteMachine) => this.#members.includes(machine) || !machine.isWanted;
+    this.ledger.restartClients(this.#random.sample(this.#machines.filter(isKnown)));
+  }
+
   /** These members are ready and take writes, and every client gets its lock again. */
   async #expectService(members = this.#members): Promise<void> {
     const tokens = [...this.ledger.tokens];
     const hasProgress = (number: number) => (this.ledger.tokens[number] ?? 0) > (tokens[number] ?? 0);
     await this.#expectWrites(members);
-    await this.#until('client', 'A client is not served.', async () => [0, 1].every(hasProgress));
+    await this.#until('client', 'A client is not served.', async () => CLIENTS.every(hasProgress));
   }
 
   async #expectWrites(members: readonly SiteMachine[]): Promise<void> {
@@ -290,8 +338,8 @@ export class ErrorProneOperator {
       await this.#until('majority', `${machine.address} does not serve.`, () => write(machine));
   }
 
-  /** At most `count` of these machines take writes, although they have had time to elect a leader. */
-  async #expectOneCluster(machines: readonly SiteMachine[], count: number): Promise<void> {
+  /** Returns the machines that take writes: at most `count`, although they have had time to elect a leader. */
+  async #expectOneCluster(machines: readonly SiteMachine[], count: number): Promise<readonly SiteMachine[]> {
     await this.#pause(false);
     const outcomes = await Promise.all(
       machines.map((machine) => this.#program.call('write', () => write(machine))),
@@ -303,6 +351,7 @@ export class ErrorProneOperator {
         null,
         `${serving.map(({ address }) => address)} take writes.`,
       );
+    return serving;
   }
 
   /** Both sides report, unless one of them crashes first. */

@@ -67,6 +67,11 @@ export class SiteMachine extends SimulatedMachine {
     this.setup = setup;
   }
 
+  uninstall(): void {
+    this.switchOff();
+    this.setup = null;
+  }
+
   switchOn(): void {
     this.isWanted = true;
     if (this.life !== null || this.setup === null) return;

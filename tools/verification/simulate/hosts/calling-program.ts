@@ -114,7 +114,8 @@ export class Program<Member> implements Process {
     return isExcused(cause, {
       LockLostError: true,
       NodeStoppedError: hasSlips || this.isClosing || injected.has(this.id, 'closedGroups'),
-      SessionExpiredError: hasSlips || injected.has(this.id, 'closedSession'),
+      OtherHistoryError: hasSlips,
+      SessionExpiredError: injected.has(this.id, 'closedSession'),
       BackupFileError: hasSlips || injected.has(this.id, 'fullDisk', 'noFiles', 'failingDisk'),
       DiskFullError: injected.has(this.id, 'fullDisk', 'noFiles'),
       StorageFailedError: injected.has(this.id, 'fullDisk', 'noFiles', 'failingDisk'),

@@ -29,8 +29,8 @@ export class ClientProgram extends Program<RaftClient> {
   }
 
   /** A further client. */
-  connect(id: string, requestTimeoutMs: number): RaftClient {
-    return connectIn(this.environment, { id, endpoints: this.#endpoints, requestTimeoutMs });
+  connect(id: string, requestTimeoutMs: number, endpoints = this.#endpoints): RaftClient {
+    return connectIn(this.environment, { id, endpoints, requestTimeoutMs });
   }
 
   /** Runs a command of `raftchart admin`. */

@@ -19,7 +19,6 @@ import { openTable } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { HUNG_MS } from '../server/eventually.ts';
 import { bank, CLIENT_SECRET, LibraryCluster, newCounter, newFile } from './library-cluster.ts';
 
 const TABLES = { orders: 'range', carts: 'hash' } as const;
@@ -86,7 +85,7 @@ it('a majority of the hosts finishes the restore, and a late one does not wait f
 });
 
 it.each(['restored', 'created again'])(
-  'a running client does not mix up tables in a cluster that is %s',
+  'a running client does not use the tables of a cluster that is %s',
   async (how) => {
     const [cluster, file] = [await LibraryCluster.prepare('h1'), newFile()];
     const create = async (names: readonly string[]) => {
@@ -101,20 +100,19 @@ it.each(['restored', 'created again'])(
     const client = connect({
       endpoints: [cluster.endpointOf('h1')],
       secret: CLIENT_SECRET,
-      requestTimeoutMs: HUNG_MS,
+      requestTimeoutMs: 500,
     });
     onTestFinished(() => client.close());
-    const table = await openRemoteTable(client, 'a');
-    await table.set('other', 1);
+    const table = await whenPossible(() => openRemoteTable(client, 'a'));
+    await whenPossible(() => table.set('other', 1));
     await old.close();
     rmSync(cluster.dataDirOf('h1'), { recursive: true });
     if (how === 'restored') await restoreBackup(file, cluster.dataDirOf('h1'));
 
     const host = await create(how === 'restored' ? [] : ['a', 'b']);
 
-    expect(await table.get('name')).toBe('a');
-    await table.set('written', 1);
-    expect(await (await openTable(host, 'a', { splitBy: 'range' })).get('written')).toBe(1);
+    await expect.poll(() => table.set('written', 1).catch(String)).toContain('OtherHistoryError');
+    expect(await (await openTable(host, 'a', { splitBy: 'range' })).get('written')).toBeUndefined();
   },
 );
 

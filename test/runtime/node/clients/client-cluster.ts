@@ -17,6 +17,7 @@ import {
   PROTOCOL_VERSION,
 } from '../../../../runtime/node/clients/protocol.ts';
 import { RaftClient, type RaftClientDependencies } from '../../../../runtime/node/clients/raft-client.ts';
+import type { History } from '../../../../runtime/node/cluster/history.ts';
 import type { RaftNodeOptions } from '../../../../runtime/raft/raft-node-options.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { NodeCluster } from '../../raft/node-cluster.ts';
@@ -45,7 +46,8 @@ export interface PortSettings {
   readonly secrets?: readonly string[];
   readonly maxConnections?: number;
   readonly limits?: Partial<ClientLimits>;
-  readonly cluster?: string;
+  /** Default: that with the id 'test'. */
+  readonly history?: History | null;
   /** The address that a member advertises. Default: none. */
   readonly advertise?: (id: string) => string;
 }
@@ -58,6 +60,14 @@ interface Pipe extends Line {
 
 const MEMBERS = ['n1', 'n2', 'n3'];
 const STEP_MS = 20;
+
+export const historyOf = (id: string): History => ({
+  id,
+  origin: 'founded',
+  beganMs: 0,
+  founders: '',
+  ancestors: [],
+});
 
 export class ClientCluster extends NodeCluster {
   readonly ports = new Map<string, ClientPort>();
@@ -89,15 +99,15 @@ export class ClientCluster extends NodeCluster {
   /** Replaces the member's port. */
   openPort(
     id: string,
-    { secrets, maxConnections = 100, limits, cluster = 'test', advertise }: PortSettings,
+    { secrets, maxConnections = 100, limits, history = historyOf('test'), advertise }: PortSettings,
   ): void {
     this.ports.get(id)?.close();
     const port = new ClientPort({
-      history: () => null,
+      history: () => history,
       clock: this.clock,
       node: this.node(id),
       tables: null,
-      cluster,
+      cluster: 'test',
       addresses: advertise ? new MemberAddresses(this.node(id), () => advertise(id)) : { refresh: () => [] },
       secrets: secrets ?? null,
       maxConnections,

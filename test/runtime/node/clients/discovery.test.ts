@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { openMachine } from '../../../../runtime/entry-points/client.ts';
 import type { OpenConnection } from '../../../../runtime/node/clients/protocol.ts';
-import { ClientCluster, counter } from './client-cluster.ts';
+import { ClientCluster, counter, historyOf } from './client-cluster.ts';
 
 const connectionsOf = (cluster: ClientCluster) =>
   [...cluster.ports.values()].map(({ status }) => status.connections);
@@ -46,11 +46,11 @@ describe('a client with one endpoint', () => {
     await cluster.until(cluster.node('n1').reconfigure([{ kind: 'remove', id: 'n3' }]));
     await cluster.wait(300);
 
-    cluster.openPort('n2', { cluster: 'other' });
+    cluster.openPort('n2', { history: historyOf('other') });
     await cluster.kill('n1');
 
     await expect(cluster.until(queries.count())).rejects.toThrow(
-      '(n1: connection refused; n2: it belongs to another cluster than the member that responded first)',
+      /\(n1: connection refused; n2: it has the history "other" [^;]*\)\./,
     );
   });
 });

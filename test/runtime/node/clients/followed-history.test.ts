@@ -1,89 +1,115 @@
-/** Which history a client uses. */
+/** A client uses one history all its life. */
 
 import { describe, expect, it } from 'vitest';
-import { FollowedHistory, OUTAGE_TICKS } from '../../../../runtime/node/clients/followed-history.ts';
-import type { Greeting } from '../../../../runtime/node/clients/protocol.ts';
+import { OtherHistoryError, openMap } from '../../../../runtime/entry-points/client.ts';
 import type { History } from '../../../../runtime/node/cluster/history.ts';
+import { ClientCluster, collect, historyOf, untilAborted } from './client-cluster.ts';
 
-function history(id: string, beganMs: number, ...ancestors: readonly string[]): History {
-  const points = ancestors.map((ancestor) => ({ id: ancestor, term: 1, index: 1, atMs: 0 }));
-  return {
-    id,
-    origin: ancestors.length > 0 ? 'restored' : 'founded',
-    beganMs,
-    founders: '',
-    ancestors: points,
-  };
+const MEMBERS = ['n1', 'n2', 'n3'];
+
+const successor = (origin: History['origin']): History => ({
+  ...historyOf('next'),
+  origin,
+  beganMs: 1000,
+  ancestors: [{ id: 'test', term: 1, index: 1, atMs: 0 }],
+});
+
+async function withClient() {
+  const cluster = await ClientCluster.open();
+  const client = cluster.connect();
+  const prices = openMap<number>(client, 'prices');
+  await cluster.until(prices.set('pear', 1));
+  return { cluster, client, prices };
 }
 
-function greeting(of: History | null, members = ['a:1', 'b:1', 'c:1']): Greeting {
-  const timing = { electionTimeoutMs: 400, clockDrift: 0 };
-  return {
-    cluster: 'shop',
-    role: 'leader',
-    ...timing,
-    history: of,
-    members,
-    size: members.length,
-    hasAdmin: true,
-  };
-}
+describe('a running client', () => {
+  it.each([
+    ['a new cluster', historyOf('next')],
+    ['a restore', successor('restored')],
+    ['a forced cluster', successor('forced')],
+  ])('does not move to %s, and says what to do', async (_, history) => {
+    const { cluster, prices } = await withClient();
 
-/** A client that has used these histories in turn, and has not heard from the last one for a while. */
-function havingUsed(...used: readonly (History | null)[]): FollowedHistory {
-  const client = new FollowedHistory();
-  for (const each of used) {
-    expect(client.consider(greeting(each), null)).toBeNull();
-    for (let tick = 0; tick < OUTAGE_TICKS; tick += 1) client.tick([]);
-  }
-  return client;
-}
+    for (const id of MEMBERS) cluster.openPort(id, { history });
 
-const [old, recreated] = [history('old', 10), history('recreated', 40)];
-const [first, second] = [history('first', 20, 'old'), history('second', 30, 'old')];
-
-describe('a client', () => {
-  it('does not leave a cluster for a restore drill during an election', () => {
-    const client = havingUsed(old);
-    client.tick(['leader']);
-    client.tick(['leaderless']);
-
-    expect(client.consider(greeting(first, ['d:1']), null)).toMatch(/only just had a leader/);
+    await expect(cluster.until(prices.get('pear'))).rejects.toMatchObject({
+      name: 'OtherHistoryError',
+      message: expect.stringMatching(/n1: it has the history "next".* restart this program/),
+    });
   });
 
-  it('follows a restore even if a forgotten member responds', () => {
-    const client = havingUsed(old);
-    client.tick(['leaderless']);
+  it('ends its watches, jobs and waiting locks, even if most endpoints are down', async () => {
+    const { cluster, client, prices } = await withClient();
+    const watch = collect(prices.watch());
+    const jobs = [1, 2].map(() => client.whileLeading(untilAborted, { name: 'billing' }));
+    const ended = Promise.allSettled([watch.ended, ...jobs]);
+    await cluster.wait(200);
 
-    expect(client.consider(greeting(first, ['d:1']), null)).toBeNull();
+    for (const id of ['n2', 'n3']) cluster.port(id).close();
+    for (const id of ['n2', 'n3']) cluster.ports.delete(id);
+    cluster.openPort('n1', { history: successor('forced') });
+
+    const failure = { status: 'rejected', reason: expect.any(OtherHistoryError) };
+    expect(await cluster.until(ended)).toEqual([failure, failure, failure]);
   });
 
-  it('follows a new cluster only once the old one is silent', () => {
-    const client = havingUsed(old);
-    client.tick(['leaderless']);
+  it('returns to its cluster after an outage in which it has met a drill', async () => {
+    const { cluster, prices } = await withClient();
+    for (const id of MEMBERS) cluster.openPort(id, { history: successor('restored') });
+    await expect(cluster.until(prices.get('pear'))).rejects.toBeInstanceOf(OtherHistoryError);
 
-    expect(client.consider(greeting(recreated), null)).toMatch(/still responds/);
-    expect(havingUsed(old).consider(greeting(recreated), null)).toBeNull();
+    cluster.openPort('n2', {});
+    await cluster.wait(1500);
+
+    expect(await cluster.until(prices.get('pear'))).toBe(1);
   });
 
-  it('does not take a founder with an empty disk for a new cluster', () => {
-    expect(havingUsed(old).consider(greeting(recreated, ['a:1']), null)).toMatch(/has lost its data/);
-    expect(havingUsed(old).consider(greeting(recreated, ['d:1']), null)).toBeNull();
+  it('is not disturbed by another history while its own has a leader', async () => {
+    const { cluster, prices } = await withClient();
+    const watch = collect(prices.watch());
+
+    cluster.openPort('n1', { history: historyOf('stray') });
+    await cluster.wait(6000);
+    await cluster.until(prices.set('pear', 2));
+
+    expect(watch.items.at(-1)).toEqual({ key: 'pear', value: 2 });
+  });
+});
+
+describe('a new client', () => {
+  it('refuses endpoints of two histories for good, even if the second responds later', async () => {
+    const cluster = await ClientCluster.open();
+    cluster.openPort('n3', { history: successor('restored') });
+    cluster.isHeld = ({ member }) => member === 'n3';
+    const client = cluster.connect();
+    const prices = openMap<number>(client, 'prices');
+    const calls = Promise.allSettled([prices.set('pear', 1), collect(prices.watch()).ended]);
+
+    await cluster.wait(300);
+    cluster.isHeld = () => false;
+
+    const message = expect.stringMatching(/n1 has the history "test".* n3 has the history "next"/);
+    const reason = expect.objectContaining({ name: 'InvalidOptionsError', message });
+    expect(await cluster.until(calls)).toMatchObject([{ reason }, { reason }]);
+    await cluster.kill('n3');
+    await expect(cluster.until(client.whileLeading(() => 1, { name: 'job' }))).rejects.toEqual(reason);
+    await cluster.until(client.close());
   });
 
-  it.each<[string, History[], History]>([
-    ['a cluster that it has left', [old, recreated], old],
-    ['an ancestor that it has never used', [first], old],
-    ['an old site that has since been upgraded', [first], { ...history('late', 50, ''), origin: 'founded' }],
-    ['an earlier restore of the same file', [second], first],
-  ])('never goes back to %s', (_, used, offered) => {
-    expect(havingUsed(...used).consider(greeting(offered), null)).toMatch(/never goes back/);
+  it('does not wait long for a silent endpoint', async () => {
+    const cluster = await ClientCluster.open();
+    cluster.isHeld = ({ member }) => member === 'n3';
+
+    const prices = openMap(cluster.connect('a', { requestTimeoutMs: 1000 }), 'prices');
+
+    expect(await cluster.until(prices.get('pear'))).toBeUndefined();
   });
 
-  it('stays with a member that learns its id', () => {
-    const client = havingUsed(null);
-    client.tick(['leaderless']);
+  it('uses no member that does not know its history, which it could not recognize later', async () => {
+    const cluster = await ClientCluster.open({ history: null });
 
-    expect(client.consider(greeting(old), greeting(null))).toBeNull();
+    const setting = openMap(cluster.connect(), 'prices').set('pear', 1);
+
+    await expect(cluster.until(setting)).rejects.toThrow('n1: it does not know its history yet');
   });
 });

@@ -12,8 +12,15 @@ const TOKEN_FLOOR = 22;
 /** No cluster gives out fencing tokens this fast for long, so the time stays ahead of all earlier ones. */
 export const TOKENS_PER_MS = 1000;
 
-/** Where the tokens of a restored cluster begin. */
+/** Leaves as many tokens again below 2^53. The time reaches it in the year 2112. */
+const MAX_TOKEN_FLOOR = 2 ** 52;
+
+/** Where the tokens of a restored or forced cluster begin. */
 export const tokenFloorAt = (unixMs: number): number => Math.floor(unixMs * TOKENS_PER_MS);
+
+/** False if the clock must be wrong: tokens that began at this time would not exceed `token`, or run out. */
+export const isFloorAbove = (unixMs: number, token: number): boolean =>
+  tokenFloorAt(unixMs) > token && tokenFloorAt(unixMs) <= MAX_TOKEN_FLOOR;
 
 export function encodeTokenFloor(token: number): Uint8Array {
   const writer = new ByteWriter();

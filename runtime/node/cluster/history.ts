@@ -2,6 +2,7 @@
 
 import { descendsFrom, type History, NO_ID, type Point } from '../../../generated/admission-vocabulary.ts';
 import { formatValue } from '../../base/format-value.ts';
+import { tokenFloorAt } from '../../member/token-floor.ts';
 
 export { descendsFrom, type History, NO_ID, type Point };
 
@@ -23,6 +24,17 @@ export function leaving(history: History | null | undefined, at: Omit<Point, 'id
   const { term, index, atMs, checksum } = at;
   return [{ id: history?.id ?? NO_ID, term, index, atMs, checksum }, ...(history?.ancestors ?? [])];
 }
+
+/** The fencing token that a history has reached at this log index. */
+export function tokenAt(history: History | null | undefined, index: number): number {
+  if (history == null || history.origin === 'founded') return index;
+  const floor = tokenFloorAt(history.beganMs);
+  // A restore raises the index itself, except that of a server's snapshot.
+  return history.origin === 'restored' ? Math.max(index, floor) : floor + index - forcedIndexOf(history);
+}
+
+/** The last index that a forced history has taken over. */
+export const forcedIndexOf = ({ ancestors }: History): number => ancestors[0]?.index ?? 0;
 
 /** Null for anything else. */
 export function asHistory(value: unknown): History | null {

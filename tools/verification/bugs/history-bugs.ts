@@ -70,10 +70,19 @@ export const historyBugs: readonly KnownBug[] = [
   {
     id: 'client-goes-back',
     name: 'a client uses any member that has a leader',
-    why: 'Its acknowledged writes vanish, and its fencing token falls.',
-    simulation: { mode: 'histories', check: 'token', firstSeed: 1 },
+    why: 'Its acknowledged writes vanish.',
+    simulation: { mode: 'histories', check: 'moved', firstSeed: 1 },
     path: 'runtime/node/clients/followed-history.ts',
-    from: 'const reason = this.#reasonToStay(used, greeting);',
-    to: "const reason = greeting.role === 'leaderless' ? '' : null;",
+    from: 'this.#used === null || this.#used.id === offered?.id',
+    to: 'this.#used === null || offered !== null',
+  },
+  {
+    id: 'force-keeps-tokens',
+    name: 'a forced cluster continues the fencing tokens of its survivor',
+    why: 'The lost members have given them out already.',
+    simulation: { mode: 'histories', check: 'token', firstSeed: 4 },
+    path: 'runtime/node/data-directory/forced-cluster/force-cluster.ts',
+    from: '[entry, ...tokenEntries(record, entry)]',
+    to: '[entry]',
   },
 ];

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { OtherHistoryError, openMap } from '../../../../runtime/entry-points/client.ts';
-import type { History } from '../../../../runtime/node/cluster/history.ts';
+import { type History, NO_ID } from '../../../../runtime/node/cluster/history.ts';
 import { ClientCluster, collect, historyOf, untilAborted } from './client-cluster.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3'];
@@ -105,11 +105,29 @@ describe('a new client', () => {
     expect(await cluster.until(prices.get('pear'))).toBeUndefined();
   });
 
-  it('uses no member that does not know its history, which it could not recognize later', async () => {
+  it('waits for the id of a new cluster, so that it can recognize that later', async () => {
     const cluster = await ClientCluster.open({ history: null });
+    const prices = openMap(cluster.connect(), 'prices');
+    const setting = prices.set('pear', 1);
+    await cluster.wait(1000);
 
-    const setting = openMap(cluster.connect(), 'prices').set('pear', 1);
+    for (const id of MEMBERS) cluster.openPort(id, {});
 
-    await expect(cluster.until(setting)).rejects.toThrow('n1: it does not know its history yet');
+    await cluster.until(setting);
+    expect(await cluster.until(prices.get('pear'))).toBe(1);
   });
+});
+
+it('a client of a cluster without an id stays with it through its upgrade, and takes no other', async () => {
+  const cluster = await ClientCluster.open({ history: null });
+  const prices = openMap(cluster.connect(), 'prices');
+  await cluster.until(prices.set('pear', 1));
+  const upgraded = { ...historyOf('named'), ancestors: [{ id: NO_ID, term: 1, index: 1, atMs: 0 }] };
+
+  for (const id of MEMBERS) cluster.openPort(id, { history: historyOf('empty') });
+  await expect(cluster.until(prices.get('pear'))).rejects.toBeInstanceOf(OtherHistoryError);
+  for (const id of MEMBERS) cluster.openPort(id, { history: upgraded });
+  await cluster.wait(1500);
+
+  expect(await cluster.until(prices.get('pear'))).toBe(1);
 });

@@ -47,7 +47,7 @@ export interface PortSettings {
   readonly maxConnections?: number;
   readonly limits?: Partial<ClientLimits>;
   /** Default: that with the id 'test'. */
-  readonly history?: History | null;
+  readonly history?: History | 'awaited' | null;
   /** The address that a member advertises. Default: none. */
   readonly advertise?: (id: string) => string;
 }
@@ -103,7 +103,8 @@ export class ClientCluster extends NodeCluster {
   ): void {
     this.ports.get(id)?.close();
     const port = new ClientPort({
-      history: () => history,
+      history: () => (history === 'awaited' ? null : history),
+      awaitsHistory: () => history === 'awaited',
       clock: this.clock,
       node: this.node(id),
       tables: null,

@@ -106,7 +106,7 @@ describe('a new client', () => {
   });
 
   it('waits for the id of a new cluster, so that it can recognize that later', async () => {
-    const cluster = await ClientCluster.open({ history: null });
+    const cluster = await ClientCluster.open({ history: 'awaited' });
     const prices = openMap(cluster.connect(), 'prices');
     const setting = prices.set('pear', 1);
     await cluster.wait(1000);

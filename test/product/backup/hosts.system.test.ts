@@ -85,7 +85,7 @@ it('a majority of the hosts finishes the restore, and a late one does not wait f
 });
 
 it.each(['restored', 'created again'])(
-  'a running client does not use the tables of a cluster that is %s',
+  'a running client does not mix up tables in a cluster that is %s',
   async (how) => {
     const [cluster, file] = [await LibraryCluster.prepare('h1'), newFile()];
     const create = async (names: readonly string[]) => {
@@ -111,8 +111,9 @@ it.each(['restored', 'created again'])(
 
     const host = await create(how === 'restored' ? [] : ['a', 'b']);
 
-    await expect.poll(() => table.set('written', 1).catch(String)).toContain('OtherHistoryError');
-    expect(await (await openTable(host, 'a', { splitBy: 'range' })).get('written')).toBeUndefined();
+    const expected = how === 'restored' ? /^a$/ : /OtherHistoryError/;
+    await expect.poll(() => table.get('name').catch(String)).toMatch(expected);
+    expect(await (await openTable(host, 'a', { splitBy: 'range' })).get('other')).toBeUndefined();
   },
 );
 

@@ -73,8 +73,8 @@ export const historyBugs: readonly KnownBug[] = [
     why: 'Its acknowledged writes vanish.',
     simulation: { mode: 'histories', check: 'moved', firstSeed: 1 },
     path: 'runtime/node/clients/followed-history.ts',
-    from: 'this.#used === undefined || this.#used?.id === offered?.id',
-    to: 'this.#used === undefined || offered !== null',
+    from: 'this.#used?.id === offered?.id',
+    to: 'offered !== null',
   },
   {
     id: 'force-keeps-tokens',

@@ -1,4 +1,4 @@
-/** A client uses one history all its life. */
+/** A client stays with one history, unless a restored or forced one takes its place. */
 
 import { describe, expect, it } from 'vitest';
 import { OtherHistoryError, openMap } from '../../../../runtime/entry-points/client.ts';
@@ -22,15 +22,35 @@ async function withClient() {
   return { cluster, client, prices };
 }
 
+/** Only these members respond from now on, and with this history. */
+function replace(cluster: ClientCluster, ids: readonly string[], history: History): void {
+  for (const port of cluster.ports.values()) port.close();
+  cluster.ports.clear();
+  for (const id of ids) cluster.openPort(id, { history });
+}
+
 describe('a running client', () => {
   it.each([
-    ['a new cluster', historyOf('next')],
-    ['a restore', successor('restored')],
-    ['a forced cluster', successor('forced')],
-  ])('does not move to %s, and says what to do', async (_, history) => {
+    ['a restore at most of its addresses', successor('restored'), ['n1', 'n2']],
+    ['a forced cluster at one of them', successor('forced'), ['n1']],
+  ])('follows %s, and never goes back', async (_, history, ids) => {
     const { cluster, prices } = await withClient();
 
-    for (const id of MEMBERS) cluster.openPort(id, { history });
+    replace(cluster, ids, history);
+    expect(await cluster.until(prices.get('pear'))).toBe(1);
+
+    replace(cluster, MEMBERS, historyOf('test'));
+    await expect(cluster.until(prices.get('pear'))).rejects.toBeInstanceOf(OtherHistoryError);
+  });
+
+  it.each([
+    ['a new cluster', historyOf('next'), MEMBERS],
+    ['a restore of another cluster', { ...successor('restored'), ancestors: [] }, MEMBERS],
+    ['a drill on one of its machines', successor('restored'), ['n1']],
+  ])('does not move to %s, and says what to do', async (_, history, ids) => {
+    const { cluster, prices } = await withClient();
+
+    replace(cluster, ids, history);
 
     await expect(cluster.until(prices.get('pear'))).rejects.toMatchObject({
       name: 'OtherHistoryError',
@@ -45,9 +65,7 @@ describe('a running client', () => {
     const ended = Promise.allSettled([watch.ended, ...jobs]);
     await cluster.wait(200);
 
-    for (const id of ['n2', 'n3']) cluster.port(id).close();
-    for (const id of ['n2', 'n3']) cluster.ports.delete(id);
-    cluster.openPort('n1', { history: successor('forced') });
+    replace(cluster, ['n1'], historyOf('next'));
 
     const failure = { status: 'rejected', reason: expect.any(OtherHistoryError) };
     expect(await cluster.until(ended)).toEqual([failure, failure, failure]);
@@ -55,7 +73,7 @@ describe('a running client', () => {
 
   it('returns to its cluster after an outage in which it has met a drill', async () => {
     const { cluster, prices } = await withClient();
-    for (const id of MEMBERS) cluster.openPort(id, { history: successor('restored') });
+    replace(cluster, ['n1'], successor('restored'));
     await expect(cluster.until(prices.get('pear'))).rejects.toBeInstanceOf(OtherHistoryError);
 
     cluster.openPort('n2', {});

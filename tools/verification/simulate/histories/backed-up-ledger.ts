@@ -33,6 +33,8 @@ export class Ledger {
   entryCount = 0;
   /** Why a client's call has last failed. */
   lastError = '';
+  /** True from a real restore or force until the clients are restarted. They may follow it meanwhile. */
+  isReplaced = false;
   readonly #program: ClientProgram;
   /** Those of the clients that are meant to run. */
   #endpoints: readonly string[] = [];
@@ -46,6 +48,7 @@ export class Ledger {
   /** Ends the clients, and starts new ones that know these machines. */
   restartClients(machines: readonly SiteMachine[]): void {
     this.#endpoints = machines.map(endpointOf);
+    this.isReplaced = false;
     for (const number of CLIENTS) void this.#runClient(number, this.#endpoints);
   }
 
@@ -61,7 +64,8 @@ export class Ledger {
       const highest = this.tokens[number] ?? 0;
       if (token <= highest) world.fail('token', null, `A client has got ${token} after ${highest}.`);
       this.tokens[number] = token;
-      if (acknowledged !== null && (await ledger.get(acknowledged)) === undefined)
+      const isMissing = acknowledged !== null && (await ledger.get(acknowledged)) === undefined;
+      if (isMissing && !this.isReplaced && this.#endpoints === endpoints)
         world.fail('moved', null, `A client no longer finds its ${acknowledged}.`);
       const entry = `entry ${++this.entryCount}`;
       await ledger.set(entry, entry);

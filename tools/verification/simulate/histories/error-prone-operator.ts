@@ -218,6 +218,7 @@ export class ErrorProneOperator {
     await this.#until('majority', 'No job runs.', () => this.ledger.runJob(current));
     for (const machine of this.#machines) machine.switchOff();
     await this.#pause();
+    this.ledger.isReplaced = true;
     const isTogether = this.#random.chance(0.5);
     for (const machine of [lagging, ...current]) {
       machine.setup = { ...(machine.setup as Setup), forceNewCluster: true };
@@ -239,6 +240,7 @@ export class ErrorProneOperator {
   /** The same file is restored on one machine after the other, while the rest keep running. */
   async #restoreAgain(file: Buffer): Promise<void> {
     this.#note('restore again, one by one');
+    this.ledger.isReplaced = true;
     for (const machine of this.#random.sample(this.#members, SIZE)) {
       machine.install(machine.setup as Setup, file);
       machine.switchOn();
@@ -289,6 +291,7 @@ export class ErrorProneOperator {
     const random = this.#random;
     for (const machine of this.#members) machine.switchOff();
     await this.#pause();
+    this.ledger.isReplaced = true;
     const { files } = this.ledger;
     const file = (random.chance(0.7) ? files.at(-1) : random.pick(files)) as Buffer;
     const members = this.#members.map((_, at) => this.#machines[at + SIZE * random.below(2)] as SiteMachine);

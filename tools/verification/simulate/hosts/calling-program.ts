@@ -115,7 +115,7 @@ export class Program<Member> implements Process {
       LockLostError: true,
       NodeStoppedError: hasSlips || this.isClosing || injected.has(this.id, 'closedGroups'),
       OtherHistoryError: hasSlips,
-      SessionExpiredError: injected.has(this.id, 'closedSession'),
+      SessionExpiredError: hasSlips || injected.has(this.id, 'closedSession'),
       BackupFileError: hasSlips || injected.has(this.id, 'fullDisk', 'noFiles', 'failingDisk'),
       DiskFullError: injected.has(this.id, 'fullDisk', 'noFiles'),
       StorageFailedError: injected.has(this.id, 'fullDisk', 'noFiles', 'failingDisk'),

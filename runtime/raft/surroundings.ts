@@ -1,8 +1,9 @@
 /** What the node or host around a server knows, and the server's chart cannot find out by itself. */
 
 import type { CampaignBar, LeaseLimits, ServerEvent, ServerState } from '../../generated/vocabulary.ts';
-import { lastLogIndex, startDelayMs } from '../../generated/vocabulary.ts';
+import { bootServerState, lastLogIndex, membersOf, startDelayMs } from '../../generated/vocabulary.ts';
 import type { RaftNodeSettings } from './raft-node-options.ts';
+import type { DiskImage } from './storage/storage.ts';
 
 /** The admission chart, as one server sees it. */
 export interface ServerAdmission {
@@ -13,8 +14,8 @@ export interface ServerAdmission {
 
 /** The durable settings under which a server has last promised leaders not to elect another one. */
 export interface PromiseRecord {
-  /** Null if they are unknown. Throws if the server must not start with `next`. */
-  read(next: LeaseLimits): LeaseLimits | null;
+  /** Null if they are unknown. Throws if the server must not start with `next` beside its peers. */
+  read(next: LeaseLimits, hasPeers: boolean): LeaseLimits | null;
   /** They are durable on return. Throws StorageFailedError. */
   write(next: LeaseLimits): void;
 }
@@ -45,24 +46,22 @@ const REPORTED_DELAY_MS = 2000;
 
 /**
  * Waits until the promises of the last run are over, and only then records the new settings: a crash
- * meanwhile must not end the wait. Returns undefined if there is nothing to wait for.
+ * meanwhile must not end the wait.
  */
-export function outlastPromises(
+export async function outlastPromises(
   record: PromiseRecord,
-  { id, leaseLimits, clock, onProblem }: RaftNodeSettings,
+  { settings, image }: { readonly settings: RaftNodeSettings; readonly image: DiskImage },
   throwIfStopped: () => void,
-): Promise<void> | undefined {
-  const last = record.read(leaseLimits);
+): Promise<void> {
+  const { id, leaseLimits, clock, onProblem } = settings;
+  const { configuration, mayHaveGrantedLease } = bootServerState({ ...settings, ...image });
+  const last = mayHaveGrantedLease ? record.read(leaseLimits, membersOf(configuration).length > 1) : null;
   const delayMs = last === null ? 0 : startDelayMs(last, leaseLimits);
-  if (delayMs === 0) return void record.write(leaseLimits);
   const detail =
     `${id} starts in ${Math.ceil(delayMs / 1000)} s. Its election timeout or read mode has changed, and it must ` +
     'first keep what its last run may have promised a leader. This happens once.';
   if (delayMs >= REPORTED_DELAY_MS) onProblem({ kind: 'startDelayed', peer: null, detail });
-  const wait = async () => {
-    for (const endMs = clock.nowMs() + delayMs; clock.nowMs() < endMs; throwIfStopped())
-      await new Promise<void>((resolve) => clock.startTimer(STOP_CHECK_MS, resolve));
-    record.write(leaseLimits);
-  };
-  return wait();
+  for (const endMs = clock.nowMs() + delayMs; clock.nowMs() < endMs; throwIfStopped())
+    await new Promise<void>((resolve) => clock.startTimer(STOP_CHECK_MS, resolve));
+  record.write(leaseLimits);
 }

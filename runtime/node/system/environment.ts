@@ -36,7 +36,7 @@ export interface Environment extends ClientEnvironment {
       readonly spareBytes?: number;
       readonly recordBytes?: number;
     };
-    readonly transport?: { readonly minBackoffMs: number; readonly handshakeMs: number };
+    readonly transport?: { readonly [_ in 'minBackoffMs' | 'maxLoopbackBackoffMs' | 'handshakeMs']?: number };
   };
   /** Lets the simulator watch what each Raft group does. A node has only SHARED_GROUP. */
   readonly probes?: {

@@ -80,7 +80,8 @@ export class MemoryMembers {
       files: this.#files,
       lockDirectory: () => ({ release: () => undefined }),
       network: this.#sockets.networkOf(owner),
-      limits: { log: { segmentBytes: 256 * 1024 } },
+      // The addresses stand for a network.
+      limits: { log: { segmentBytes: 256 * 1024 }, transport: { maxLoopbackBackoffMs: 2000 } },
     };
   }
 }

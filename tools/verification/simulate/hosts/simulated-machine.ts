@@ -2,6 +2,7 @@
 
 import type { Environment } from '../../../../runtime/node/system/environment.ts';
 import type { SocketOwner } from '../../../../runtime/node/testing/memory-sockets.ts';
+import { DEFAULT_LIMITS } from '../../../../runtime/node/transport/tcp-transport-options.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { Life } from '../life.ts';
 import { PausableProcess } from '../pausable-process.ts';
@@ -74,7 +75,8 @@ export class SimulatedMachine extends PausableProcess implements WireEnd {
       // A machine runs one process at a time.
       lockDirectory: () => ({ release: () => undefined }),
       printError: () => undefined,
-      limits: { log: world.plan.logLimits },
+      // The simulated addresses are loopback ones, but stand for a network.
+      limits: { log: world.plan.logLimits, transport: { maxLoopbackBackoffMs: DEFAULT_LIMITS.maxBackoffMs } },
     };
   }
 

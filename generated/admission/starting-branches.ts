@@ -52,11 +52,11 @@ export const startingBranches: readonly Omit<Branch, 'number'>[] = [
     state: 'starting',
     on: 'Started',
     guard: null,
-    target: 'applicant.free.gathering',
+    target: 'applicant.free.founding',
     reenter: false,
     actions: [],
     looksAgain: false,
-    why: 'It has followed or led already, but on a host perhaps only in a group of the application.',
+    why: 'It has helped to found already.',
     citation: '',
   },
 ];

@@ -31,8 +31,8 @@ export function startingOnStarted(admission: Admission, _event: Started, effects
     admission.role = 'applicant.free.probing';
     return false;
   }
-  // It has followed or led already, but on a host perhaps only in a group of the application.
+  // It has helped to found already.
   effects.took(first.startingOnStarted + 4);
-  admission.role = 'applicant.free.gathering';
+  admission.role = 'applicant.free.founding';
   return false;
 }

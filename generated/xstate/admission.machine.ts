@@ -123,9 +123,8 @@ export const admission = createMachine({
             target: '#admission.applicant',
           },
           {
-            description:
-              'It has followed or led already, but on a host perhaps only in a group of the application.',
-            target: '#admission.applicant.free.gathering',
+            description: 'It has helped to found already.',
+            target: '#admission.applicant.free.founding',
           },
         ],
       },

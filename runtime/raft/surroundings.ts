@@ -12,12 +12,19 @@ export interface ServerAdmission {
   onBarred(bar: CampaignBar): void;
 }
 
+export interface StartingServer {
+  readonly leaseLimits: LeaseLimits;
+  /** False if the server has never known a term, and so has promised nothing. */
+  readonly hasRun: boolean;
+  readonly hasPeers: boolean;
+}
+
 /** The durable settings under which a server has last promised leaders not to elect another one. */
 export interface PromiseRecord {
-  /** Null if they are unknown. Throws if the server must not start with `next` beside its peers. */
-  read(next: LeaseLimits, hasPeers: boolean): LeaseLimits | null;
-  /** They are durable on return. Throws StorageFailedError. */
-  write(next: LeaseLimits): void;
+  /** Null if they are unknown. Throws if the server must not start with its present ones. */
+  read(server: StartingServer): LeaseLimits | null;
+  /** Resolves once the present ones are durable. Rejects with StorageFailedError. */
+  write(server: StartingServer): Promise<void>;
 }
 
 /** A server that a program has constructed itself has none of these. */
@@ -54,8 +61,9 @@ export async function outlastPromises(
   throwIfStopped: () => void,
 ): Promise<void> {
   const { id, leaseLimits, clock, onProblem } = settings;
-  const { configuration, mayHaveGrantedLease } = bootServerState({ ...settings, ...image });
-  const last = mayHaveGrantedLease ? record.read(leaseLimits, membersOf(configuration).length > 1) : null;
+  const { configuration, mayHaveGrantedLease: hasRun } = bootServerState({ ...settings, ...image });
+  const server = { leaseLimits, hasRun, hasPeers: membersOf(configuration).length > 1 };
+  const last = hasRun ? record.read(server) : null;
   const delayMs = last === null ? 0 : startDelayMs(last, leaseLimits);
   const detail =
     `${id} starts in ${Math.ceil(delayMs / 1000)} s. Its election timeout or read mode has changed, and it must ` +
@@ -63,5 +71,5 @@ export async function outlastPromises(
   if (delayMs >= REPORTED_DELAY_MS) onProblem({ kind: 'startDelayed', peer: null, detail });
   for (const endMs = clock.nowMs() + delayMs; clock.nowMs() < endMs; throwIfStopped())
     await new Promise<void>((resolve) => clock.startTimer(STOP_CHECK_MS, resolve));
-  record.write(leaseLimits);
+  await record.write(server);
 }

@@ -44,6 +44,17 @@ const onlyStateChecks: Plugin = {
   },
 };
 
+/** The page passes only its own options to the library, so it needs no checks for those of users. */
+const noOptionChecks: Plugin = {
+  name: 'no-option-checks',
+  enforce: 'pre',
+  transform: {
+    filter: { id: /\/runtime\/base\/option-checks\.ts$/ },
+    handler: (code) =>
+      `${code.replace('export function validateOptions', 'function checkOptions')}export function validateOptions() {}`,
+  },
+};
+
 /** Vite would only warn, and bundle whatever imports such a module, which may be the whole generator. */
 const noNodeModules: Plugin = {
   name: 'no-node-modules',
@@ -69,7 +80,7 @@ export async function buildPage(outDir: string): Promise<void> {
     base: './',
     logLevel: 'warn',
     mode: 'production',
-    plugins: [onlyStateChecks, noNodeModules],
+    plugins: [onlyStateChecks, noOptionChecks, noNodeModules],
     // The trace worker imports the reader for each format on demand.
     worker: { format: 'es' },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },

@@ -45,6 +45,7 @@ async function ofLibrary(kind: 'openNode' | 'openHost'): Promise<Cluster> {
       clusterToken: 'shop',
       peers: Object.fromEntries([...FOUNDERS, id].map((each) => [each, addresses.addressOf(each)])),
       joinExisting: !FOUNDERS.includes(id),
+      machineVersionDelayMs: 2 ** 30,
       onProblem: ({ kind: problem }) => void reports.push(problem),
       onFailure: ({ name }) => void reports.push(name),
     });

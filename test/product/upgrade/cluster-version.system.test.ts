@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import * as next from '../../../runtime/entry-points/node.ts';
+import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import {
   FIRST_CLUSTER_VERSION as FIRST,
@@ -130,6 +131,22 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
     expect(await delayStartAfter(next)).toBe(firstMs);
     expect(await delayStartAfter(earlier, next)).toBeGreaterThan(firstMs);
   });
+});
+
+it('hosts of the previous release go on without a founder, and keep the timeouts of their groups', async () => {
+  const cluster = await ThreeMembers.prepare('openHost');
+  const timers = { electionTimeoutMs: 600 };
+  const run = async (library: Library, group: string) => {
+    const hosts = await Promise.all(['n1', 'n2'].map((id) => cluster.start(id, library)));
+    const [node] = await Promise.all(hosts.map((host) => (host as RaftHost).openGroup(group, { timers })));
+    await whenPossible(() => library.openMap(node as RaftNode, 'stock').set('pears', 1));
+  };
+  for (const group of ['a', 'b']) await run(earlier, group);
+
+  for (const group of ['a', 'b']) await run(next, group);
+
+  await Promise.all(['n1', 'n2'].map((id) => whenPossible(() => cluster.mapOn(id).set('first', 1))));
+  expect(await whenPossible(() => cluster.mapOn('n1').get('first'))).toBe(1);
 });
 
 it('a change of the election timeout is refused until the version has risen', async () => {

@@ -17,6 +17,7 @@ import {
   LostDataError,
   StorageFailedError,
 } from '../../../runtime/raft/storage/storage-errors.ts';
+import type { StartingServer } from '../../../runtime/raft/surroundings.ts';
 import type { LeaseExpiry } from '../../../runtime/server/backend/lease-expiry.ts';
 import { isJoint, simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
@@ -256,8 +257,8 @@ export class SimulatedServer extends PausableProcess implements Port {
     };
     const promises = {
       read: () => this.#promised,
-      write: (next: LeaseLimits) => {
-        this.#promised = next;
+      write: async ({ leaseLimits }: StartingServer) => {
+        this.#promised = leaseLimits;
       },
     };
     return new RaftNode(options, plan.variesLeases && { promises });

@@ -43,6 +43,19 @@ describe('a running client', () => {
     await expect(cluster.until(prices.get('pear'))).rejects.toBeInstanceOf(OtherHistoryError);
   });
 
+  it('follows a second restore of the same file, but does not return to the first', async () => {
+    const { cluster, prices } = await withClient();
+    const [first, second] = [successor('restored'), { ...successor('restored'), id: 'again', beganMs: 2000 }];
+
+    for (const history of [first, second]) {
+      replace(cluster, MEMBERS, history);
+      expect(await cluster.until(prices.get('pear'))).toBe(1);
+    }
+
+    replace(cluster, MEMBERS, first);
+    await expect(cluster.until(prices.get('pear'))).rejects.toBeInstanceOf(OtherHistoryError);
+  });
+
   it.each([
     ['a new cluster', historyOf('next'), MEMBERS],
     ['a restore of another cluster', { ...successor('restored'), ancestors: [] }, MEMBERS],

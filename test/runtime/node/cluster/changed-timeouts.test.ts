@@ -36,6 +36,23 @@ it("a job ends with the promises of the followers, not with its own server's tim
   expect(isHeld()).toBe(false);
 });
 
+it('a job keeps its lease although the heartbeats of its server are rarer than that', async () => {
+  await using cluster = await testCluster();
+  const { id } = cluster.nodes.find((node) => node.status().leaderId !== node.id) ?? cluster.node('n1');
+  const deployed = await cluster.restart(id, { timers: { ...slow.timers, heartbeatIntervalMs: 380 } });
+  await expect.poll(() => deployed.isReady()).toBe(true);
+  await (await cluster.leader()).transferLeadership(id);
+
+  const wasHeld = await new Promise((resolve) => {
+    void deployed.whileLeading(async ({ isHeld }) => {
+      await cluster.advance(3000);
+      resolve(isHeld());
+    });
+  });
+
+  expect(wasHeld).toBe(true);
+});
+
 it.each([
   ['a shorter timeout', slow, {}, 4600],
   ['lease reads turned off', { ...slow, leaseReads }, slow, 5000],

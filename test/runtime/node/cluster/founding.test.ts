@@ -38,6 +38,20 @@ describe.each(['node', 'host', 'group'] as const)('with the data in a %s', (kind
     expect(await errorOf(members, map.set('k', 1))).toMatchObject({ name: 'NoLeaderError' });
   });
 
+  it('a founder may begin again with an empty directory while the others still wait', async () => {
+    const members = new MemoryMembers(kind);
+    const [map] = await Promise.all([members.start('n1'), members.start('n3')]);
+    await members.clock.skip(LONG_MS);
+    await members.stop('n3');
+    await members.start('n3', {}, 'new 3');
+    await members.clock.skip(LONG_MS);
+
+    await members.start('n2');
+
+    await map.set('k', 1);
+    expect(members.failures).toEqual([]);
+  });
+
   it('two founders that have lost their disks found no cluster while the third is down', async () => {
     const members = new MemoryMembers(kind);
     const maps = await Promise.all(NAMES.map((id) => members.start(id)));

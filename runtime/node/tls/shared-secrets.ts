@@ -28,8 +28,10 @@ const SCRYPT_COST = { N: 16_384, r: 8, p: 1 };
 const KEY_BYTES = 32;
 const IDENTITY_BYTES = 8;
 
-/** Ends the identity if the dialler has another attempt left. A rejection is then no problem to report. */
+/** Ends the identity if the dialler has another key left. A rejection is then no problem to report. */
 const NOT_LAST = '+';
+
+export const NO_TLS = 'it does not use TLS';
 
 export const WRONG_SECRET: TlsFailure = {
   cause: 'wrongSecret',
@@ -67,7 +69,7 @@ export class SharedSecrets {
     return { ...PROTOCOL, pskCallback };
   }
 
-  /** For a failed handshake of an accepted connection: whether the dialler makes another attempt. */
+  /** For a failed handshake of an accepted connection: whether the dialler tries another key. */
   dialsAgain(socket: TLSSocket): boolean {
     return this.#dialledAgain.has(socket);
   }
@@ -79,8 +81,14 @@ export class SharedSecrets {
 
   /** Whether another attempt follows one that has ended with this error before it was connected. */
   mayRetry(attempt: number, error: Error): boolean {
+    const hasNext = this.usesTls(this.allowsPlaintext ? attempt : attempt + 1);
     // A port without TLS may just close the connection.
-    return this.#hasNext(attempt) && (isTlsFailure(error) || codeOf(error) === 'ECONNRESET');
+    return hasNext && (isTlsFailure(error) || codeOf(error) === 'ECONNRESET');
+  }
+
+  /** Whether the error shows that the remote end uses TLS, and has refused the last of the keys. */
+  isLastKeyRefused(attempt: number, error: Error): boolean {
+    return !this.usesTls(attempt + 1) && isAlert(error);
   }
 
   connect(target: ConnectionOptions, attempt: number): TLSSocket {
@@ -88,7 +96,7 @@ export class SharedSecrets {
     const socket: TLSSocket = connect({
       ...target,
       secureContext: this.#dialContext,
-      pskCallback: () => ({ psk, identity: this.#hasNext(attempt) ? identity + NOT_LAST : identity }),
+      pskCallback: () => ({ psk, identity: this.usesTls(attempt + 1) ? identity + NOT_LAST : identity }),
       rejectUnauthorized: true,
       // A handshake with a key counts as a resumed session. This check is for runtimes that ignore `ca: []`.
       checkServerIdentity: () =>
@@ -96,19 +104,14 @@ export class SharedSecrets {
     });
     return socket;
   }
-
-  #hasNext(attempt: number): boolean {
-    return this.allowsPlaintext ? this.usesTls(attempt) : this.usesTls(attempt + 1);
-  }
 }
+
+const isAlert = (error: Error) => codeOf(error).includes('ALERT');
 
 /** Explains a TLS failure of a connection that was dialled with a secret. */
 export function explainSecretFailure(error: Error): TlsFailure {
-  const code = codeOf(error);
-  if (code.includes('ALERT')) return WRONG_SECRET;
-  const reason = code.startsWith('ERR_SSL_')
-    ? 'it does not use TLS'
-    : 'it has a certificate, and no TLS secret';
+  if (isAlert(error)) return WRONG_SECRET;
+  const reason = codeOf(error).startsWith('ERR_SSL_') ? NO_TLS : 'it has a certificate, and no TLS secret';
   return { ...WRONG_SECRET, reason };
 }
 

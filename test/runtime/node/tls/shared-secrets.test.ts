@@ -80,6 +80,15 @@ describe('a server with a secret', () => {
     expect(first.transport.isReachable(n2)).toBe(false);
   });
 
+  it('reports another secret even if trustNetwork lets the two fall back to plaintext', async () => {
+    const { first, second, sent } = await pair({ ...knowing(NEXT), trustNetwork: true }, moving);
+
+    await sent.sees(n2);
+
+    expect(first.problems).toMatchObject([{ kind: 'wrongSecret', peer: n2 }]);
+    await second.problem('wrongSecret');
+  });
+
   it('does not fall back to plaintext without trustNetwork', async () => {
     const { first, second } = await pair(knowing(OLD), {});
 

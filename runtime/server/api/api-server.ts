@@ -1,11 +1,18 @@
 /** Serves etcd's API (gRPC, gRPC-web, Connect and JSON) and the HTTP status endpoints on one port. */
 
 import { Code } from '@connectrpc/connect';
-import { atLeast, type TypesOf, validateOptions, withDefaults } from '../../base/option-checks.ts';
+import {
+  atLeast,
+  invalidArgument,
+  type TypesOf,
+  validateOptions,
+  withDefaults,
+} from '../../base/option-checks.ts';
 import type { ServedFaults } from '../../node/base/faults.ts';
 import { systemClock } from '../../node/system/system-clock.ts';
 import { TlsCredentials } from '../../node/tls/credentials.ts';
-import { type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';
+import { hasAuthority, type TlsOptions, tlsOptions } from '../../node/tls/tls-options.ts';
+import { isThisMachine } from '../../node/transport/endpoint.ts';
 import { settledWithin } from '../../raft/clock/clock.ts';
 import { type Rule, root } from './etcd/auth/gate.ts';
 import { ADMINISTRATION } from './etcd/auth/method-rules.ts';
@@ -84,8 +91,13 @@ export interface ApiServerOptions {
   readonly trustsCommonNames?: boolean;
   /** Allowed CORS origins. Default: `*`, as in etcd. */
   readonly corsOrigins?: readonly string[];
-  /** TLS settings of this port. Default: no TLS. */
+  /** TLS settings of this port. Outside loopback, it needs a `trustedCaFile`. Default: no TLS. */
   readonly tls?: TlsOptions | undefined;
+  /**
+   * Opens the port outside loopback without `tls.trustedCaFile`. Whoever reaches it may then read and change
+   * all data, unless etcd's authentication is enabled. Default: false.
+   */
+  readonly trustNetwork?: boolean;
   /** The trace to serve at `/trace`. Default: the endpoint is disabled. */
   readonly trace?: ServedTrace;
   /** Enables fault injection at `/faults`. Use it only on a loopback port. Default: disabled. */
@@ -112,11 +124,21 @@ const apiServerOptions: TypesOf<ApiServerOptions> = {
   trustsCommonNames: 'flag',
   corsOrigins: 'list',
   tls: { options: tlsOptions },
+  trustNetwork: 'flag',
   trace: 'object',
   faults: 'object',
   onFailure: 'function',
   onWarning: 'function',
 };
+
+function checkAuthentication({ host, tls, trustNetwork }: ApiServerOptions): void {
+  if (hasAuthority(tls) || trustNetwork === true || isThisMachine(host)) return;
+  throw invalidArgument(
+    `Cannot serve etcd's API on ${host} without authentication: any machine that reaches it could read and ` +
+      'change all data. Set tls.trustedCaFile, or listen on 127.0.0.1. If the network is private, or ' +
+      "etcd's authentication is enabled, set trustNetwork: true. See docs/library/security.md.",
+  );
+}
 
 export class ApiServer {
   readonly #node: EtcdBackend;
@@ -170,10 +192,11 @@ export class ApiServer {
 
   /**
    * Starts listening. Rejects with the system error if the port cannot be bound, and with InvalidOptionsError
-   * if a certificate is unusable.
+   * if a certificate is unusable, or other machines could use the port without one.
    */
   static async start(options: ApiServerOptions): Promise<ApiServer> {
     validateOptions('ApiServer.start', options, apiServerOptions);
+    checkAuthentication(options);
     const server = new ApiServer(options);
     const { address, family, port } = await server.#port.listen(options.host, options.port);
     server.#counters.opened();

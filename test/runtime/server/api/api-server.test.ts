@@ -6,6 +6,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { QueueFullError } from '../../../../runtime/base/errors.ts';
 import { ApiServer } from '../../../../runtime/server/api/api-server.ts';
 import { etcdIdOf } from '../../../../runtime/server/backend/etcd-id.ts';
+import { certificateDirectory, makeAuthority } from '../../node/tls/test-certificates.ts';
 import { base64, post, type Served, serve } from './served.ts';
 
 let served: Served;
@@ -180,6 +181,20 @@ describe('the port', () => {
     const second = ApiServer.start({ node: served.node, host: '127.0.0.1', port });
 
     await expect(second).rejects.toMatchObject({ code: 'EADDRINUSE' });
+  });
+});
+
+describe('outside loopback', () => {
+  // This is 127.0.0.1, in a form that does not count as loopback.
+  const host = '127.1';
+
+  it.each([{}, { tls: { selfSigned: true } } as const])('a port with %j is refused', async (security) => {
+    await expect(serve({ host, ...security })).rejects.toThrow(/without authentication.*trustNetwork/);
+  });
+
+  it('a port opens with a CA, or with trustNetwork', async () => {
+    await expect(serve({ host, tls: certificateDirectory(makeAuthority()) })).resolves.toBeDefined();
+    await expect(serve({ host, trustNetwork: true })).resolves.toBeDefined();
   });
 });
 

@@ -13,12 +13,14 @@ class Account {
   }
 }
 class Stack extends Array {}
+class Birthday extends Date {}
 
 const lossy: readonly unknown[] = [
   ...[new Account(), Stack.of(1), Object.create({ inherited: 1 }), new Error('no'), new URL('http://a')],
   ...[Buffer.of(1), Uint8Array.of(1), new ArrayBuffer(1), new Map([[1, 2]]), new Set([1]), /a/],
   ...[new Date(Number.NaN), Number.NaN, 1n, () => 1, Symbol('a'), [undefined], new Array(1)],
   ...[{ [Symbol('a')]: 1 }, Object.assign([1], { name: 'a' }), { toJSON: () => 1 }],
+  ...[new Birthday(0), Object.assign(new Date(0), { timeZone: 'Asia/Tokyo' })],
 ];
 
 /** Each step wraps the value in an array, or in an object under that key. */

@@ -111,7 +111,9 @@ export function copyOptions<Options extends object>(given: Options, types: Types
     const isGroup = typeof type === 'object' && 'options' in type && type.isList !== true && isObject(value);
     return [name, isGroup ? copyOptions(value, type.options as TypesOf<object>) : value] as const;
   });
-  return Object.fromEntries(copies.filter(([, value]) => value !== undefined)) as unknown as Options;
+  // An explicit undefined stays: in `tls: { secret: undefined }`, it shows that a variable is not set.
+  const present = copies.filter(([name, value]) => value !== undefined || name in given);
+  return Object.fromEntries(present) as unknown as Options;
 }
 
 /** Fills in the defaults for options that are omitted or undefined. */

@@ -35,6 +35,7 @@ it.each<readonly [string, object, RegExp]>([
   ['a path', { stateMachine: './machine.js' }, /Cannot use ".\/machine.js" as .* pass new URL\(/],
   ['a core', { core: { step() {} } }, /the option core .* contains a function.* use openNode/],
   ['no token', { clusterToken: undefined }, /openNodeInThread without clusterToken/],
+  ['an unset TLS secret', { tls: { secret: undefined } }, /Cannot use tls\.secret: .* the variable is set/],
 ])('rejects %s', async (_, options, text) => {
   const cluster = await ThreadNodes.prepare('n1');
 

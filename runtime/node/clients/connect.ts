@@ -110,12 +110,23 @@ export function diallersOf(network: Network, options: DiallerOptions) {
   // A learned address is verified like an endpoint: the member's certificate must be valid for its host.
   const learned = (text: string) => {
     const address = addressIn(text);
-    if (address === undefined || exposesSecret(address)) return undefined;
+    if (address === undefined) return undefined;
+    if (exposesSecret(address)) return withholdSecret;
     // The loopback address of a remote member would lead to some other program on this machine.
     return isLocal || !isThisMachine(address.host) ? open(address) : undefined;
   };
   return { endpoints, dialler: learned };
 }
+
+const SECRET_WITHHELD =
+  'the secret would cross the network in the clear, so use tls, or on a private network set ' +
+  'trustNetwork: true (--trust-network for raftchart admin)';
+
+/** Fails without dialling, so that an error which lists the members says why this one is not used. */
+const withholdSecret: OpenConnection = (events) => {
+  queueMicrotask(() => events.onClose(SECRET_WITHHELD));
+  return { write: () => {}, setPaused: () => {}, close: () => {} };
+};
 
 const exposedSecret = (address: PeerAddress) =>
   invalidArgument(

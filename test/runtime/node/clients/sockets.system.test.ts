@@ -3,6 +3,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import type { TcpNetConnectOpts } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import {
@@ -13,7 +14,8 @@ import {
   openTable,
 } from '../../../../runtime/entry-points/client.ts';
 import type { ClientPortOptions } from '../../../../runtime/node/client-port/open-client-port.ts';
-import { diallersOf } from '../../../../runtime/node/clients/connect.ts';
+import { askCluster } from '../../../../runtime/node/clients/admin-client.ts';
+import { connectIn } from '../../../../runtime/node/clients/connect.ts';
 import { nodeMetrics } from '../../../../runtime/node/metrics/node-metrics.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { systemClientEnvironment } from '../../../../runtime/node/system/system-client-environment.ts';
@@ -112,6 +114,40 @@ describe('with a TLS secret', () => {
     });
   });
 
+  it('the port refuses one that is also in `secrets`, which clients may have sent in the clear', async () => {
+    const { open } = await member({ tls, secrets: ['secret', tls.secret] });
+
+    await expect(open()).rejects.toThrow(/clients\.tls\.secret: .* clients\.secrets.* Make a new secret/);
+  });
+
+  it('a watch fails at a port without TLS, unless trustNetwork lets the client fall back', async () => {
+    const { open, client } = await member();
+    await open();
+
+    const watching = openMap(client({ tls }), 'prices').watch()[Symbol.asyncIterator]().next();
+
+    await expect(watching).rejects.toMatchObject({
+      name: 'AccessDeniedError',
+      message: expect.stringContaining('it does not use TLS'),
+    });
+    expect(await read(client({ tls, trustNetwork: true }))).toBeUndefined();
+  });
+
+  it('an operator is told of --trust-network at a port without TLS', async () => {
+    const { open, options } = await member({ admin: { secrets: [tls.secret] } });
+    await open();
+    const operator = {
+      environment: systemClientEnvironment,
+      endpoints: [options.clients.listen],
+      tls,
+      ...tls,
+    };
+
+    const asking = askCluster(operator, { command: 'status', atLeader: false }, {}, 0);
+
+    await expect(asking).rejects.toThrow('--trust-network');
+  });
+
   it('clients that have only `secrets` are admitted until trustNetwork is removed', async () => {
     const { open, client, options } = await member({ tls, secrets: ['secret'] });
     const moving = await open({ trustNetwork: true });
@@ -131,13 +167,38 @@ describe('with a TLS secret', () => {
   });
 });
 
-it('a client sends no secret in the clear to an address outside loopback that a member has named', () => {
-  const options = { endpoints: ['127.0.0.1:1'], secret: 'secret' };
-  const { network } = systemClientEnvironment;
+it.each([
+  [false, /shop\.example:1: the secret would .* in the clear.*trustNetwork/],
+  [true, /shop\.example:1: /],
+])(
+  'with trustNetwork: %s, a client names a learned address outside loopback',
+  async (trustNetwork, problem) => {
+    const { open, options } = await member({ secrets: ['secret'], advertise: 'shop.example:1' });
+    const node = await open();
+    const { network } = systemClientEnvironment;
+    const dialled = new Set<unknown>();
+    const connectLocally = (target: TcpNetConnectOpts) => {
+      dialled.add(target.host);
+      return network.connect({
+        ...target,
+        host: '127.0.0.1',
+        port: Number(options.clients.listen.split(':')[1]),
+      });
+    };
+    const client = connectIn(
+      { ...systemClientEnvironment, network: { ...network, connect: connectLocally } },
+      { endpoints: [options.clients.listen], secret: 'secret', trustNetwork, requestTimeoutMs: 100 },
+    );
+    onTestFinished(() => client.close());
+    const read = () => openMap(client, 'prices').get('pear').catch(String);
+    await expect.poll(read, { timeout: HUNG_MS }).toBeUndefined();
 
-  expect(diallersOf(network, options).dialler('shop.example:1')).toBeUndefined();
-  expect(diallersOf(network, { ...options, trustNetwork: true }).dialler('shop.example:1')).toBeDefined();
-});
+    await node.stop();
+
+    await expect.poll(read).toMatch(problem);
+    expect(dialled.has('shop.example')).toBe(trustNetwork);
+  },
+);
 
 it('a client verifies the certificate at a learned address for the host of that address', async () => {
   const { certFile, keyFile, trustedCaFile } = certificateDirectory(makeAuthority());

@@ -191,7 +191,7 @@ it.each([
     );
     onTestFinished(() => client.close());
     const read = () => openMap(client, 'prices').get('pear').catch(String);
-    await expect.poll(read, { timeout: HUNG_MS }).toBeUndefined();
+    await expect.poll(read).toBeUndefined();
 
     await node.stop();
 

@@ -169,6 +169,19 @@ export const memberScenarios: readonly Scenario[] = [
     },
   },
   {
+    title: 'New cluster, of which only a majority has started',
+    claims: {
+      'Waits for all initial voters.': { write: 'Unavailable: etcdserver: no leader' },
+      'Serves.': { write: 'ok' },
+    },
+    async observe(system, claimed) {
+      const [first, second] = await system.plan(3);
+      const page = claimed.write === 'ok' ? undefined : '/version';
+      await Promise.all([first, second].map((server) => server.start().serves(page)));
+      return { write: await outcome(first.api.kv.put({ key })) };
+    },
+  },
+  {
     title: 'Restart without a quorum',
     claims: {
       'Status and `/version` respond. Reads fail, even serializable ones, which could lack acknowledged writes.':

@@ -99,20 +99,20 @@ async function observeTrust(system: System, root?: string) {
   const servers = await system.plan(3, files.serverFlags('server', 'cluster'), 'https');
   const [first, second, stranger] = servers;
   for (const server of servers) server.tls = files.presenting('client');
-  await startAll([first, second]);
+  await startAll(servers);
   const asClient = files.etcdctlFlags('client', 'cluster');
   await retried(() => first.etcdctl(`${asClient} put k v`));
   const isServed = async (tls: Server['tls']) =>
     (await first.get('/version', tls).catch(String)).startsWith('200');
 
+  await stranger.stop();
   stranger.flags = { ...stranger.flags, ...files.serverFlags('stranger', 'cluster') };
   first.process.output = '';
   stranger.start();
-  // The third member is not asked, because etcd leaves connections waiting until it has joined.
-  await until('the third member is refused or joins', async () => {
-    if (/certificate/.test(first.process.output) || !stranger.process.isRunning) return true;
-    return (await retried(() => first.etcdctl(`${asClient} member list`))).includes(stranger.url);
-  });
+  await until(
+    'the third member is refused',
+    async () => /certificate/.test(first.process.output) || !stranger.process.isRunning,
+  );
   return {
     value: await retried(() => second.etcdctl(`${asClient} get k --print-value-only`)),
     servesPeerOfSibling: !/certificate/.test(first.process.output),

@@ -59,6 +59,8 @@ describe('a server that has lost its disk', () => {
     await proposeOnce(leader, 'second');
     await Promise.all([recreated.stop(), leader.stop()]);
     rmSync(cluster.directoryOf(recreated.id), { recursive: true });
+    // All have stopped, so these two need not wait out their long election timeouts.
+    for (const { id } of [leader, behind]) rmSync(join(cluster.directoryOf(id), 'promises.json'));
 
     const reopened = await cluster.open(behind.id);
     const { loss, message } = await lossOf(cluster, recreated.id);
@@ -159,15 +161,12 @@ describe('`raftchart serve` with an older copy of its directory', () => {
 });
 
 describe('a server that has lost nothing', () => {
-  it('is admitted on its first start, however late, and after a restart or an address change', async () => {
+  it('is admitted after a restart, also if its directory has moved', async () => {
     const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
-    const nodes = await Promise.all(['n1', 'n2'].map((id) => cluster.open(id)));
-    await proposeOnce(nodes[0] as RaftNode, 'first');
+    const [node] = await Promise.all([cluster.open('n3'), cluster.open('n1'), cluster.open('n2')]);
+    await proposeOnce(node, 'first');
 
-    const late = await cluster.open('n3');
-    expect(await readText(late)).toBe('first');
-
-    await late.stop();
+    await node.stop();
     const moved = `${cluster.directoryOf('n3')}-moved`;
     cpSync(cluster.directoryOf('n3'), moved, { recursive: true });
     expect(await readText(await cluster.open('n3', { dataDir: moved }))).toBe('first');

@@ -44,7 +44,7 @@ describe('a node that is opened with files and sockets', () => {
   });
 
   it('reports the leader, and connections that were made and lost', async () => {
-    const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
+    const cluster = await OpenedNodes.prepare(['n1', 'n2']);
     const leaders: (string | null)[] = [];
     const connections: string[] = [];
     await cluster.open('n1', {

@@ -18,7 +18,7 @@ import { TestProcess } from '../../setup/test-process.ts';
 import { SpecFixture } from '../../tools/generate/spec-fixture.ts';
 import { run } from '../command-line/raftchart-process.ts';
 import { eventually } from '../server/eventually.ts';
-import { OpenedNodes } from '../server/opened-nodes.ts';
+import { OpenedNodes, withoutTimeouts } from '../server/opened-nodes.ts';
 
 const edited = new SpecFixture();
 afterAll(() => edited.remove());
@@ -86,12 +86,18 @@ it('a new cluster of openNode acts on the message, whatever the delay for upgrad
   await expect.poll(() => nodes.filter(hasSnapshot).length).toBeGreaterThanOrEqual(2);
 });
 
-it('while a founder has never run, a leader drops the message and says so once', async () => {
+it('while the version may not rise, a leader drops the message and says so once', async () => {
   const cluster = await OpenedNodes.prepare(['n1', 'n2', 'n3']);
   const problems = new Map<string, TransportProblem[]>([
     ['n1', []],
     ['n2', []],
   ]);
+  // n3 runs this build, which lacks the message. It never campaigns.
+  const unedited = await cluster.open('n3', {
+    clusterToken: 'edited',
+    stateMachine: undefined as never,
+    ...withoutTimeouts,
+  });
   const nodes = await Promise.all(
     [...problems].map(([id, own]) =>
       open(cluster, id, { onProblem: (problem) => problem.kind === 'messageTooNew' && own.push(problem) }),
@@ -100,7 +106,8 @@ it('while a founder has never run, a leader drops the message and says so once',
 
   await eventually('a message is dropped', () => [...problems.values()].flat().length > 0);
   expect(nodes.some(hasSnapshot)).toBe(false);
-  nodes.push(await open(cluster, 'n3', {}));
+  await unedited.stop();
+  nodes.push(await open(cluster, 'n3', withoutTimeouts));
 
   await eventually('the followers take snapshots', () => nodes.filter(hasSnapshot).length >= 2);
   for (const own of problems.values()) expect(own.length).toBeLessThanOrEqual(1);

@@ -13,7 +13,9 @@ class Account {
   }
 }
 class Stack extends Array {}
-class Birthday extends Date {}
+class Birthday extends Date {
+  timeZone = 'Asia/Tokyo';
+}
 
 const lossy: readonly unknown[] = [
   ...[new Account(), Stack.of(1), Object.create({ inherited: 1 }), new Error('no'), new URL('http://a')],

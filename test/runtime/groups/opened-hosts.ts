@@ -4,6 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished } from 'vitest';
+import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { OpenGroupOptions, RaftHost } from '../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { type OpenHostOptions, openHost } from '../../../runtime/node/open/hosts/open-host.ts';
@@ -45,6 +46,10 @@ export class OpenedHosts {
     const opened = new OpenedHosts(await freePortRun(NAMES.length + 1));
     onTestFinished(() => opened.#remove());
     await opened.reopen();
+    // A new cluster is founded only once all its hosts have met, and the test may stop one at once.
+    const haveMet = (one: HostName) =>
+      NAMES.every((other) => other === one || opened.host(one).links.isReachable(other as NodeId));
+    await expect.poll(() => NAMES.every(haveMet), { interval: 5 }).toBe(true);
     return opened;
   }
 

@@ -61,32 +61,25 @@ it.each<readonly [string, unknown]>([
   ['a symbol as a key', { [Symbol('lost')]: 1 }],
   ['an array with a named property', Object.assign([1], { total: 1 })],
   ['private fields', new Secret()],
-  ['a Map from toJSON', { toJSON: () => new Map() }],
+  ['a Buffer', Buffer.of(1)],
 ])('%s is rejected, with its path', (_, lost) => {
   const value = { first: { fine: [{}] }, 'a b': [null, { lost }] };
 
-  expect(() => encode(value)).toThrow('value["a b"][1].lost is ');
+  expect(() => encode(value)).toThrow('value["a b"][1]["lost"] is ');
   expect(() => encode(lost)).toThrow(': value is ');
 });
 
-it('dates, undefined fields, instances and awkward names are stored', () => {
-  class Point {
-    x = 1;
-  }
+it('dates, undefined fields and awkward names are stored', () => {
   const awkward = JSON.parse('{"__proto__":{"":"\\ud800"}}');
 
   const found = readBack({
     at: new Date(0),
-    bytes: Buffer.of(1),
     none: undefined,
-    point: new Point(),
     other: runInNewContext('({})'),
   });
 
   expect(found).toStrictEqual({
     at: '1970-01-01T00:00:00.000Z',
-    bytes: { type: 'Buffer', data: [1] },
-    point: { x: 1 },
     other: {},
   });
   expect(JSON.stringify(readBack(awkward))).toBe(JSON.stringify(awkward));

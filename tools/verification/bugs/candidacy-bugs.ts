@@ -12,8 +12,8 @@ export const candidacyBugs: readonly KnownBug[] = [
     name: 'a server that is not a voter starts an election after a timeout',
     why: 'A learner or a removed server can become the leader.',
     path: follower,
-    from: "and(['mayBecomeCandidate', 'diskHasRoom'])",
-    to: "'diskHasRoom'",
+    from: "and(['mayCampaign', 'mayBecomeCandidate', 'diskHasRoom'])",
+    to: "and(['mayCampaign', 'diskHasRoom'])",
   },
   {
     id: 'non-voter-campaigns-on-transfer',
@@ -22,8 +22,8 @@ export const candidacyBugs: readonly KnownBug[] = [
     hiddenFromSearch:
       'The runs do not reach it: a leader sends TimeoutNow only to a voter that has its whole log.',
     path: follower,
-    from: "and(['termIsCurrent', 'isVoter', 'diskHasRoom', 'holdsLeadersLog'])",
-    to: "and(['termIsCurrent', 'diskHasRoom', 'holdsLeadersLog'])",
+    from: "and(['termIsCurrent', 'mayCampaign', 'isVoter', 'diskHasRoom', 'holdsLeadersLog'])",
+    to: "and(['termIsCurrent', 'mayCampaign', 'diskHasRoom', 'holdsLeadersLog'])",
   },
   {
     id: 'non-voter-campaigns-on-request',
@@ -87,8 +87,8 @@ export const candidacyBugs: readonly KnownBug[] = [
     why: 'It cannot win. The term increases, and the cluster has no leader meanwhile.',
     hiddenFromSearch: ONLY_DISRUPTS,
     path: follower,
-    from: "and(['termIsCurrent', 'isVoter', 'diskHasRoom', 'holdsLeadersLog'])",
-    to: "and(['termIsCurrent', 'isVoter', 'diskHasRoom'])",
+    from: "and(['termIsCurrent', 'mayCampaign', 'isVoter', 'diskHasRoom', 'holdsLeadersLog'])",
+    to: "and(['termIsCurrent', 'mayCampaign', 'isVoter', 'diskHasRoom'])",
   },
   {
     id: 'leader-obeys-timeout-now',

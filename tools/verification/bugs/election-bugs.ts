@@ -242,11 +242,11 @@ export const electionBugs: readonly KnownBug[] = [
       { path: elections, from: campaignSave, to: '}\n\n/** Asks all other voters' },
       {
         path: elections,
-        from: `      mayDisruptLeader,
+        from: `      isByOperator: cause === 'operator',
     });
   }
 `,
-        to: `      mayDisruptLeader,
+        to: `      isByOperator: cause === 'operator',
     });
   }
   effects.saveTermAndVote(state.currentTerm, state.votedFor);

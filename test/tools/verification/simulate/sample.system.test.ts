@@ -6,6 +6,13 @@ import { failuresOf, runSeeds, type SeedRange } from './seeds.ts';
 const sample: SeedRange = { from: 1, count: 120, ticks: 2000 };
 /** Branches that only a broken protocol takes. */
 const halting = branches.filter(({ target }) => target === 'halted');
+/** Branches that need the admission or the restore of a node or host, which these clusters do not have. */
+const surrounded = branches.filter(
+  ({ on, guard }) =>
+    ['CampaignBarred', 'CampaignAllowed', 'RestoreProgressed'].includes(on) ||
+    guard === 'holdsCommands' ||
+    guard === '!mayCampaign',
+);
 
 /**
  * So many take several unlucky moments in a row, a snapshot as the first word of a new leader, say; and six
@@ -30,7 +37,7 @@ describe('a sample of simulated clusters', () => {
     );
 
     expect(taken.filter(({ target }) => target === 'halted')).toEqual([]);
-    expect(taken.length).toBeGreaterThanOrEqual(branches.length - halting.length - rare);
+    expect(taken.length).toBeGreaterThanOrEqual(branches.length - halting.length - surrounded.length - rare);
   });
 
   it('gives clients every kind of answer', () => {

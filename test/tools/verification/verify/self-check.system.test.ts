@@ -96,12 +96,15 @@ describe('the search soon finds', () => {
       if (notice !== null) skip(notice);
       const search = await planter.plant(editOf(id));
 
-      const { finding } = search(
-        { seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES },
-        false,
-      );
+      const options = { phasesAfterFinding: 0, mayContinue: (phases: number) => phases < PHASES };
 
-      expect(finding?.violation).toMatchObject({ id: 'model', name: expect.stringMatching(condition) });
+      const findings = [1, 2].map((seed) => search({ ...options, seed }, false).finding);
+
+      expect(findings).not.toContain(null);
+      // If the first wrong step also does harm, the search reports the harm instead.
+      expect(findings.map((finding) => finding?.violation)).toContainEqual(
+        expect.objectContaining({ id: 'model', name: expect.stringMatching(condition) }),
+      );
     },
   );
 

@@ -124,8 +124,7 @@ it('a single initial voter waits for others, and stops immediately on SIGTERM', 
   await cluster.until('a waits for the others', async () => waiting.output.includes('Waiting for: '));
   expect(await waiting.end('SIGTERM')).toMatchObject({ code: 0, signal: null });
 
-  cluster.launch('a', 'new', initialVoters);
-  await cluster.launch('b', 'new', initialVoters).listening();
+  await startInitialVoters();
 
   await put('b', 'k');
 });

@@ -25,13 +25,13 @@ beforeAll(() => {
 });
 afterAll(() => fixture.remove());
 
-/** Adds a timer to the first state of a chart that has no content. */
+/** Adds a timer to a state that has none. */
 function addTimer(machine: string, delays: string, state: string, target: string): void {
   fixture.plant(`spec/machines/${delays}.ts`, 'delays: {', 'delays: { patience: 4,');
   fixture.plant(
     `spec/machines/${machine}.ts`,
-    `${state}: {},`,
-    `${state}: { after: { patience: { target: '${target}' } } },`,
+    ` ${state}: {`,
+    ` ${state}: { after: { patience: { target: '${target}' } },`,
   );
 }
 

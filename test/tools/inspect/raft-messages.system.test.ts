@@ -203,7 +203,7 @@ describe('the chart in the messages', () => {
 
   it('has guards as expressions, and descriptions of its rules', () => {
     expect(always[1]).toEqual({
-      guard: 'logIsLong && snapshotIsPossible && noFollowerReceivesSnapshot',
+      guard: 'logIsLong && snapshotIsPossible && noFollowerReceivesSnapshot && !holdsCommands',
       actions: 'takeSnapshot',
       description: 'Each server takes its own snapshots, without asking the leader. §7',
     });

@@ -21,7 +21,7 @@ export interface Receiver {
 /**
  * Generates events of one type for the path tests and the fuzzer. The samples cover each server; older,
  * current and newer terms; indexes from 0 to one past the last entry; every literal; both booleans; and small
- * numbers. They are combined exhaustively, or pairwise if there are many, which usually gives 10 to 200
+ * numbers. They are combined exhaustively, or pairwise if there are many, which usually gives 10 to 250
  * events. Some contradict the server's state. Messages are well formed and come from other servers.
  *
  * ```ts

@@ -22,7 +22,7 @@ async function regenerateInCopy(texts: Overlay) {
 
 test.each([
   ['an action dropped', 'follower-progress.machine.ts', "'.asking', actions: 'backOff'", "'.asking'"],
-  ['a guard dropped', 'follower.ts', "and(['mayBecomeCandidate', 'diskHasRoom'])", "'mayBecomeCandidate'"],
+  ['a guard dropped', 'follower.ts', "and(['mayCampaign', 'mayBecomeCandidate', ", "and(['mayCampaign', "],
   [
     'a branch that is never taken',
     'follower-progress.machine.ts',

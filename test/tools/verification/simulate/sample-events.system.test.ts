@@ -21,7 +21,7 @@ it.each(types)('%s has samples with each of its fields', (type) => {
   const events = sampleEvents(type, { state: follower(), servers });
 
   expect(events.length).toBeGreaterThan(0);
-  expect(events.length).toBeLessThan(200);
+  expect(events.length).toBeLessThan(250);
   for (const event of events) expect(event).toMatchObject({ type });
   for (const name of Object.keys(eventFields[type] ?? {}))
     expect(events.some((event) => name in event)).toBe(true);

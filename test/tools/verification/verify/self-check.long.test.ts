@@ -30,7 +30,7 @@ describe('the search soon finds', () => {
 
   /** Each needs an unusual input, or a lemma that asks the server before the rare situation occurs. */
   it.each([
-    ['I24', 'machines/follower.ts', "and(['mayBecomeCandidate', 'diskHasRoom'])", "'diskHasRoom'"],
+    ['I24', 'machines/follower.ts', "and(['mayCampaign', 'mayBecomeCandidate', ", "and(['mayCampaign', "],
     ['I57', 'rules/replication.ts', 'command.byteLength === 0 ?', 'command.byteLength <= 1 ?'],
     ['halt', 'rules/install-snapshot.ts', 'mark.bytes === bytes', 'mark.bytes <= bytes'],
     ['I48', 'rules/reconfiguration.ts', 'supporters = []', 'supporters = membersOf(configuration)'],

@@ -90,7 +90,9 @@ it('a transition that no run took is named with what it does', () => {
   const found = unchecked(searchedBranches.filter((branch) => nameOfBranch(branch) !== name));
 
   expect(found).toMatchObject([{ name }]);
-  expect(found[0]?.lines[0]).toContain('goes to follower and runs forgetLeader: "A server without a vote');
+  expect(found[0]?.lines[0]).toContain(
+    'goes to follower and runs forgetLeader: "A server that admission bars',
+  );
 });
 
 it('a transition that only ignores needs an entry only if it keeps a local event from an action', () => {

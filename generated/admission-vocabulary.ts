@@ -6,6 +6,7 @@ export {
   campaignBarOf,
   cardOf,
   descendsFrom,
+  disputedFounder,
   hasHistory,
   isSuccessor,
   NO_ID,

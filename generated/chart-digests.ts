@@ -6,7 +6,7 @@
  * with the same hash.
  */
 export const chartDigests = {
-  admission: '77138d43',
+  admission: '0d901b73',
   lockRequest: '311a15d1',
   migration: '361978a7',
   server: '50a71946',

@@ -18,6 +18,8 @@ import {
   admitFully,
   areFellows,
   bothAreMembers,
+  foundersDisagree,
+  inheritDisks,
   isHost,
   logsCompete,
   mayJoinPeer,
@@ -36,7 +38,9 @@ import {
   stopAsLost,
   stopAsRemoved,
   stopAsSuperseded,
+  stopGathering,
   stopListening,
+  wasLeftOut,
 } from '../../spec/rules/admission.ts';
 import * as first from './numbers.ts';
 import type { Admission, StepEffects } from './role.ts';
@@ -62,37 +66,53 @@ export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects
     refusePeerDisk(admission, event, effects);
     return false;
   }
+  // One that is still gathering will meet the new disk. Otherwise all must begin again, without data.
+  if (foundersDisagree(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 3);
+    refuseForeignPeer(admission, event, effects);
+    reportMismatch(admission, event, effects);
+    return false;
+  }
   // From here on, Raft decides.
   if (bothAreMembers(admission, event)) {
-    effects.took(first.admissionOnPeerMet + 3);
+    effects.took(first.admissionOnPeerMet + 4);
+    recordPeer(admission, event, effects);
+    admitFully(admission, event, effects);
+    return false;
+  }
+  // The others may need its vote to elect a leader.
+  if (areFellows(admission, event) && wasLeftOut(admission, event)) {
+    effects.took(first.admissionOnPeerMet + 5);
+    inheritDisks(admission, event, effects);
+    stopGathering(admission);
     recordPeer(admission, event, effects);
     admitFully(admission, event, effects);
     return false;
   }
   // They found the cluster together.
   if (areFellows(admission, event)) {
-    effects.took(first.admissionOnPeerMet + 4);
+    effects.took(first.admissionOnPeerMet + 6);
     recordPeer(admission, event, effects);
     admitFully(admission, event, effects);
     return false;
   }
   // It votes too, because a leader that restarts after adding it may need that vote.
   if (mayJoinPeer(admission, event)) {
-    effects.took(first.admissionOnPeerMet + 5);
+    effects.took(first.admissionOnPeerMet + 7);
     recordPeer(admission, event, effects);
     admitFully(admission, event, effects);
     return false;
   }
   // The peer gets full access once its card has the id.
   if (peerMayJoin(admission, event)) {
-    effects.took(first.admissionOnPeerMet + 6);
+    effects.took(first.admissionOnPeerMet + 8);
     recordPeer(admission, event, effects);
     admitAsGuest(admission, event, effects);
     return false;
   }
   // The groups that the two hosts share go on working.
   if (logsCompete(admission, event) && isHost(admission, event)) {
-    effects.took(first.admissionOnPeerMet + 7);
+    effects.took(first.admissionOnPeerMet + 9);
     recordPeer(admission, event, effects);
     admitAsOutsider(admission, event, effects);
     reportMismatch(admission, event, effects);
@@ -100,13 +120,13 @@ export function admissionOnPeerMet(admission: Admission, event: PeerMet, effects
   }
   // For example, a removed founder has started with an empty directory.
   if (logsCompete(admission, event)) {
-    effects.took(first.admissionOnPeerMet + 8);
+    effects.took(first.admissionOnPeerMet + 10);
     refuseForeignPeer(admission, event, effects);
     reportMismatch(admission, event, effects);
     return false;
   }
   // One of them waits to be added or was removed, or a host runs only groups of the application.
-  effects.took(first.admissionOnPeerMet + 9);
+  effects.took(first.admissionOnPeerMet + 11);
   recordPeer(admission, event, effects);
   admitAsOutsider(admission, event, effects);
   return false;

@@ -4,7 +4,7 @@
 let next = 0;
 
 /** The number of the first branch of each list, which has the name of its handler. See branches.ts. */
-export const admissionOnPeerMet = list(10);
+export const admissionOnPeerMet = list(12);
 export const admissionOnLossReported = list(2);
 export const admissionOnRemovalReported = list(3);
 export const admissionOnRedialIntervalPassed = list(1);

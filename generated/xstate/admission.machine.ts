@@ -24,9 +24,20 @@ export const admission = createMachine({
         actions: ['refusePeerDisk'],
       },
       {
+        description:
+          'One that is still gathering will meet the new disk. Otherwise all must begin again, without data.',
+        guard: 'foundersDisagree',
+        actions: ['refuseForeignPeer', 'reportMismatch'],
+      },
+      {
         description: 'From here on, Raft decides.',
         guard: 'bothAreMembers',
         actions: ['recordPeer', 'admitFully'],
+      },
+      {
+        description: 'The others may need its vote to elect a leader.',
+        guard: 'areFellows && wasLeftOut',
+        actions: ['inheritDisks', 'stopGathering', 'recordPeer', 'admitFully'],
       },
       {
         description: 'They found the cluster together.',

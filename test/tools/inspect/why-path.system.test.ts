@@ -108,6 +108,7 @@ describe('the attempts of a step', () => {
     [['state.refusals.has(n3)=false'], '', '', 'no n3 in refusals'],
     [['state.refusals.get(n2)=3'], '', '', 'refusals of n2 3'],
     [['state.silenceMs.get(n2)=21952.392'], '', '', 'silence of n2 22 s'],
+    [['state.campaignBar={ reason: awaitsFounders, peers: [n3] }'], '', '', 'awaits founders: n3'],
     [['state.lostTerms=3'], '', '', 'lost terms 3'],
   ])('name a value only if the guard does not: %j', (reads, guard, event, server) => {
     const values = reads.map((read) => {

@@ -175,6 +175,17 @@ describe('why there is no leader', () => {
     );
   });
 
+  test('while the founders wait for one of them', () => {
+    const barred = (id: string) => `event ${id} CampaignBarred {"reason":"awaitsFounders","peers":["n3"]}`;
+    const { ask } = playedUntil(['cluster n1 n2 n3', 'crash n3', barred('n1'), barred('n2')].join('\n'));
+
+    const answer = ask({ kind: 'noLeader' });
+
+    const waits = 'may not campaign: it has not met all founders, and waits for n3';
+    expect(answer.text).toBe(`n1 ${waits}.`);
+    expect(rowsOf(answer)).toEqual([`✕ n1 ${waits}`, `✕ n2 ${waits}`, '✕ n3 is down']);
+  });
+
   test('if too few servers run', () => {
     const { ask } = playedUntil('cluster n1 n2 n3\nelect n1\nsettle\ncrash n1\ncrash n2');
 

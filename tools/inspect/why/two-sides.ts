@@ -156,12 +156,18 @@ function valueIn({ path, value }: Read): Value | null {
   const items = /^(\d+) items?$/.exec(value)?.[1];
   if (name === 'length' || name === 'size') return named('', countText(parent, Number(value)));
   if (items !== undefined) return named('', countText(name, Number(items)));
-  if (value.startsWith('{ ')) return { ...named(name, 'yes'), of, isRead: false };
+  if (value.startsWith('{ ')) return barIn(value) ?? { ...named(name, 'yes'), of, isRead: false };
   const list = /^(\w+)\[(?:index )?\d+\]$/.exec(parent)?.[1];
   if (list !== undefined) return itemValue(list, name, value);
   if (name === 'id') return null;
   if (parent === 'logStart') return named(`logStart${name === 'index' ? 'Index' : 'Term'}`, value);
   return { ...measured(name, value), of };
+}
+
+/** A guard reads only whether a server is barred from campaigning, but people want to know why. */
+function barIn(value: string): Value | null {
+  const [, reason, peers] = /^\{ reason: (\w+), peers: \[([^\]]*)/.exec(value) ?? [];
+  return reason === undefined ? null : named('', `${spacedName(reason)}${peers ? `: ${peers}` : ''}`);
 }
 
 /** A read of one key of a Map. The fields of a follower are named by `valueIn`. */

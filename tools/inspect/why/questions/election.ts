@@ -5,6 +5,7 @@
 import type { Server } from '../../../../generated/server/role.ts';
 import { allVoters } from '../../../../spec/rules/membership.ts';
 import { majority } from '../../../../spec/rules/quorum.ts';
+import type { BarReason } from '../../../../spec/state.ts';
 import type { Flight } from '../../timeline/flights.ts';
 import { type Support, supportFor } from './ask-rule.ts';
 import type { AskedCluster } from './asked-cluster.ts';
@@ -56,19 +57,37 @@ function withoutCandidate(cluster: AskedCluster): Answer {
   const voters = configuration === undefined ? cluster.servers : configuration.voters;
   const running = voters.filter((voter) => cluster.obstacle(voter, voter) === null);
   const needed = majority(voters as Parameters<typeof majority>[0]);
-  const servers = voters.map(
-    (server): ServerAnswer => ({
+  const servers = voters.map((server): ServerAnswer => {
+    const isKnown = cluster.servers.includes(server);
+    const obstacle = cluster.obstacle(server, server) ?? (isKnown ? barOf(cluster, server) : 'is not traced');
+    return {
       server,
-      counts: running.includes(server),
-      text: cluster.obstacle(server, server) ?? 'waits for its election timer',
+      counts: obstacle === null,
+      text: obstacle ?? 'waits for its election timer',
       moment: null,
-    }),
-  );
+    };
+  });
+  const barred = running.find((server) => barOf(cluster, server) !== null);
+  if (barred !== undefined && !servers.some(({ counts }) => counts))
+    return { text: `${barred} ${barOf(cluster, barred)}.`, more: '', servers, rule: 'mayCampaign' };
   const lacksMajority = running.length < needed;
   const text = lacksMajority
     ? `Only ${running.length} of ${voters.length} servers are up; a leader needs ${needed} votes.`
     : 'No server has asked for votes yet. The first one does when its election timer expires, or when it finds the leader gone.';
   return { text, more: '', servers, rule: lacksMajority ? GUARD : null };
+}
+
+const barTexts: Readonly<Record<BarReason, (peers: string) => string>> = {
+  awaitsFounders: (peers) => `it has not met all founders, and waits for ${peers}`,
+  listensForPeers: () => 'it is the only founder, and first listens for former peers',
+  metCluster: (peers) => `it has met ${peers} of a cluster that has not admitted it`,
+  lacksEntries: () => 'it has no entries yet',
+};
+
+/** Null if admission lets the server campaign, or the trace does not tell. */
+function barOf({ asked }: AskedCluster, server: string): string | null {
+  const bar = asked.stateOf(server)?.campaignBar ?? null;
+  return bar && `may not campaign: ${barTexts[bar.reason](bar.peers.join(', '))}`;
 }
 
 interface Vote {

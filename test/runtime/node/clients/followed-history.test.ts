@@ -6,6 +6,7 @@ import { type History, NO_ID } from '../../../../runtime/node/cluster/history.ts
 import { ClientCluster, collect, historyOf, untilAborted } from './client-cluster.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3'];
+const advertise = (id: string) => id;
 
 const successor = (origin: History['origin']): History => ({
   ...historyOf('next'),
@@ -15,7 +16,7 @@ const successor = (origin: History['origin']): History => ({
 });
 
 async function withClient() {
-  const cluster = await ClientCluster.open();
+  const cluster = await ClientCluster.open({ advertise });
   const client = cluster.connect();
   const prices = openMap<number>(client, 'prices');
   await cluster.until(prices.set('pear', 1));
@@ -26,7 +27,7 @@ async function withClient() {
 function replace(cluster: ClientCluster, ids: readonly string[], history: History): void {
   for (const port of cluster.ports.values()) port.close();
   cluster.ports.clear();
-  for (const id of ids) cluster.openPort(id, { history });
+  for (const id of ids) cluster.openPort(id, { history, advertise });
 }
 
 describe('a running client', () => {

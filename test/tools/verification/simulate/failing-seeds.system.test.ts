@@ -30,3 +30,7 @@ it('the wait of a restored host does not return after a power failure', async ()
 it('restored actors finish, also those whose step an overloaded leader has refused', async () => {
   expect((await runFlags('--deploys --restore --seed 6006')).failure).toBeNull();
 });
+
+it('a client does not follow a drill on the machines of former members', async () => {
+  expect((await runFlags('--histories --seed 140083')).failure).toBeNull();
+});

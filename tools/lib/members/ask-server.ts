@@ -87,7 +87,9 @@ export function statusFetcher(timeoutMs: number, client = new ClusterClient()): 
       const isRejected = thrown instanceof ServerRefusalError && [400, 401, 403].includes(thrown.status);
       if (!isRejected && (await metrics).get('etcd_server_has_leader')?.[0]?.value === 0)
         return {
-          reason: `${endpoint} runs but has no leader, and a login needs one; start a majority of the servers`,
+          reason:
+            `${endpoint} runs but has no leader; start a majority of the servers, or all of them if the ` +
+            `cluster is new (${endpoint}/readyz then names the missing ones)`,
           isRejected: true,
         };
       return { reason: reasonOf(thrown, timeoutMs), ...(isRejected ? { isRejected } : {}) };

@@ -41,7 +41,8 @@ describe('a server that has restarted without a leader', () => {
     const { header, errors, dbSize, dbSizeInUse } = await clientOf(Maintenance).status({});
 
     expect([header?.revision, dbSize, dbSizeInUse]).toEqual([1n, 1n, 1n]);
-    expect(errors).toEqual(['etcdserver: no leader', expect.stringContaining('its revision is unknown')]);
+    const note = 'raftchart: this server has not applied its log since it started; its revision is unknown';
+    expect(errors).toEqual(['etcdserver: no leader', note]);
   });
 
   it('serves probes and /metrics immediately, without the size of its store', async () => {

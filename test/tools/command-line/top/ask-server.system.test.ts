@@ -54,7 +54,8 @@ describe('a request to a server', () => {
       new ClusterClient({ user: { name: 'eve', password: 'eve' } }),
     )(url);
 
-    expect(response).toEqual({ reason: expect.stringContaining('runs but has no leader'), isRejected: true });
+    const reason = expect.stringMatching(/runs but has no leader; .* all of them if the cluster is new/);
+    expect(response).toEqual({ reason, isRejected: true });
   });
 
   it('returns a short reason if the server does not answer as expected', async () => {

@@ -35,7 +35,7 @@ interface StoreStatus {
 const unknownStore: StoreStatus = {
   size: { revision: 1, bytes: 0, bytesInUse: 0 },
   alarms: [],
-  notes: ['raftchart: this server has restarted and not applied its log yet; its revision is unknown'],
+  notes: ['raftchart: this server has not applied its log since it started; its revision is unknown'],
 };
 
 /** Errors are as in {@link KvService}. */

@@ -1,7 +1,12 @@
 /** The settings for TLS: which ports have it, and with which certificates. */
 
 import { MIN_TLS_SECRET_LENGTH } from '../../../node/tls/shared-secrets.ts';
-import type { SecretTls, TlsOptions, TlsProtocol } from '../../../node/tls/tls-options.ts';
+import {
+  hasSecret,
+  type SecretTls,
+  type TlsOptions,
+  type TlsProtocol,
+} from '../../../node/tls/tls-options.ts';
 import { type Endpoint, isThisMachine, urlOf } from '../../../node/transport/endpoint.ts';
 import { CommandLineError } from '../command-errors.ts';
 import type { GatheredSettings } from './gathered-settings.ts';
@@ -83,14 +88,21 @@ export function notesOnTls(
 }
 
 /** Returns a warning if other machines may reach a port without TLS; null if there is no such port. */
-export function openPortsWarning({ listenClients, listenPeers }: ServerAddresses): string | null {
+export function openPortsWarning(settings: ServerAddresses & ReturnType<typeof tlsSettings>): string | null {
+  const { listenClients, listenPeers, peerTls, trustsPeerNetwork } = settings;
+  const admitsPlaintext = peerTls !== null && hasSecret(peerTls) && trustsPeerNetwork;
   const open = [...listenClients, listenPeers].filter(
-    ({ host, isTls }) => isTls !== true && !isThisMachine(host),
+    (port) => (port.isTls !== true || (port === listenPeers && admitsPlaintext)) && !isThisMachine(port.host),
   );
   if (open.length === 0) return null;
+  const steps = open.map(({ isTls }) =>
+    isTls
+      ? 'Remove --peer-trust-network once all servers have the same secret.'
+      : 'Use https:// and certificates, or a network of trusted machines.',
+  );
   return (
     `Other machines may reach ${open.map(urlOf).join(' and ')} without TLS, and read and change all data. ` +
-    'Use https:// and certificates, or a network of trusted machines.'
+    [...new Set(steps)].join(' ')
   );
 }
 
@@ -130,10 +142,11 @@ function tlsOf(
       `Cannot use --${side}${certFile === undefined ? 'key' : 'cert'}-file alone: a certificate and its ` +
         `private key belong together. Add --${side}${certFile === undefined ? 'cert' : 'key'}-file.`,
     );
+  const orSecret = side === 'peer-' ? ' Or give all servers the same secret with --peer-secret-file.' : '';
   if (!selfSigned)
     throw new CommandLineError(
       `Cannot listen on ${urlOf(secure)}: https:// needs a certificate. Give its files with ` +
-        `--${side}cert-file and --${side}key-file, or generate one with --${side}auto-tls.`,
+        `--${side}cert-file and --${side}key-file, or generate one with --${side}auto-tls.${orSecret}`,
     );
   if (trustedCaFile === undefined) return { selfSigned, ...protocolOf(parsed) };
   throw new CommandLineError(

@@ -29,6 +29,15 @@ describe('--peer-secret-file', () => {
     expect(settingsFrom({ ...flags, 'peer-trust-network': 'yes' }).trustsPeerNetwork).toBe(true);
   });
 
+  it('leaves the peer port in the warning about plaintext, with --peer-trust-network', () => {
+    const flags = { 'listen-peer-urls': 'https://10.0.0.1:2380', ...withFile() };
+
+    expect(openPortsWarning(settingsFrom(flags))).toBeNull();
+    expect(openPortsWarning(settingsFrom({ ...flags, 'peer-trust-network': 'yes' }))).toMatch(
+      /reach https:..10.0.0.1:2380 without TLS.*Remove --peer-trust-network/,
+    );
+  });
+
   it('is refused with an http:// URL, with certificates, and with a short secret', () => {
     expect(() => settingsFrom(withFile())).toThrow('Write https:// in all peer URLs');
     expect(() => settingsFrom({ ...peer, ...withFile(), 'peer-auto-tls': 'yes' })).toThrow('Remove one');
@@ -58,6 +67,7 @@ describe('the TLS settings', () => {
       'Cannot listen on https://127.0.0.1:2379: https:// needs a certificate. Give its files with --cert-file',
     ],
     [peer, 'Give its files with --peer-cert-file and --peer-key-file'],
+    [peer, 'with --peer-secret-file'],
     [pair, 'Cannot use --cert-file: no URL in --listen-client-urls begins with https://'],
     [
       { 'peer-auto-tls': 'yes' },

@@ -32,6 +32,8 @@ const IDENTITY_BYTES = 8;
 const NOT_LAST = '+';
 
 export const NO_TLS = 'it does not use TLS';
+export const SECRET_REQUIRED = 'it requires TLS with one of its secrets';
+export const SHORT_SECRET = `The secret has fewer than ${MIN_TLS_SECRET_LENGTH} characters, too few for TLS.`;
 
 export const WRONG_SECRET: TlsFailure = {
   cause: 'wrongSecret',
@@ -115,7 +117,10 @@ export function explainSecretFailure(error: Error): TlsFailure {
   return { ...WRONG_SECRET, reason };
 }
 
-/** Throws InvalidOptionsError, which never quotes a secret. */
+/**
+ * The secrets without surrounding whitespace, such as the line end of a file. Throws InvalidOptionsError,
+ * which never quotes a secret.
+ */
 export function secretsIn({ secret, ...others }: SecretTls): readonly string[] {
   const secrets: readonly unknown[] = Array.isArray(secret) ? secret : [secret];
   if (secrets.length === 0 || !secrets.every(isTlsSecret))
@@ -125,14 +130,14 @@ export function secretsIn({ secret, ...others }: SecretTls): readonly string[] {
         '`openssl rand -hex 16` makes a secret.',
     );
   const [other] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
-  if (other === undefined) return secrets;
+  if (other === undefined) return secrets.map((each) => each.trim());
   throw invalidArgument(
     `Cannot use tls.secret with tls.${other}: a secret replaces certificates, and always uses TLS 1.3. Remove one.`,
   );
 }
 
 export const isTlsSecret = (secret: unknown): secret is string =>
-  typeof secret === 'string' && secret.length >= MIN_TLS_SECRET_LENGTH;
+  typeof secret === 'string' && secret.trim().length >= MIN_TLS_SECRET_LENGTH;
 
 function keyOf(secret: string): PresharedKey {
   const bytes = scryptSync(secret, SALT, KEY_BYTES + IDENTITY_BYTES, SCRYPT_COST);

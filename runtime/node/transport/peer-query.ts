@@ -49,7 +49,7 @@ const REJECTION_MESSAGES: Readonly<Record<Rejection, string>> = {
   otherHistory: 'it has the data of another history. Correct the address',
   noHandler: 'it does not handle queries. Try another server',
   failed: 'it failed to handle the query. Check its log',
-  tlsRequired: 'it requires TLS. Give this server a certificate or the TLS secret, like the others',
+  tlsRequired: 'it requires TLS. Give this server a certificate, or the same TLS secret as the others',
   untrustedCertificate: 'it does not trust the certificate of this server. Use the same CA for all servers',
 };
 
@@ -101,6 +101,9 @@ export async function servePeerQuery(
     return encodeResponse('failed', nothing);
   }
 }
+
+/** Asks the transport whether it has a TLS secret. The response is one byte: 1 or 0. */
+export const SECRET_QUERY = Buffer.from('{"ask":"hasSecret"}');
 
 /** False if the response frame rejects its query. */
 export const isAnswered = (response: Uint8Array) => response[4] === RESULTS.indexOf('answered');

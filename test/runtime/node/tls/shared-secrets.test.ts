@@ -48,6 +48,7 @@ const ask = (address: PeerAddress, tls: TlsCredentials | null) =>
 
 it.each<[string, Security, Security]>([
   ['the same secret', knowing(OLD), knowing(OLD)],
+  ['the same secret and another line end', knowing(`${OLD}\n`), knowing(`${OLD}\r\n`)],
   ['a list, at a server that has only its last secret', knowing(NEXT, OLD), knowing(OLD)],
   ["the last secret of the other's list", knowing(OLD), knowing(NEXT, OLD)],
   ['a secret and trustNetwork, at a server without TLS', moving, {}],
@@ -87,6 +88,13 @@ describe('a server with a secret', () => {
 
     expect(first.problems).toMatchObject([{ kind: 'wrongSecret', peer: n2 }]);
     await second.problem('wrongSecret');
+  });
+
+  it('names another secret as a cause if it rejects a peer that has fallen back to plaintext', async () => {
+    const { first, second } = await pair({ ...knowing(NEXT), trustNetwork: true }, knowing(OLD));
+
+    expect((await second.problem('tlsRequired')).detail).toContain('it has another TLS secret, or none');
+    expect((await first.problem('tlsRequired')).detail).toContain('the same TLS secret as the others');
   });
 
   it('does not fall back to plaintext without trustNetwork', async () => {
@@ -164,6 +172,7 @@ describe.each([openNode, openHost])('%o', (open) => {
     [{ tls: { secret: undefined } }, 'check that the variable is set'],
     [{ tls: { secret: undefined }, trustNetwork: true }, 'check that the variable is set'],
     [{ tls: { secret: [OLD, 'too short'] } }, 'at least 16 characters'],
+    [{ tls: { secret: `${'x'.repeat(15)}\n` } }, 'at least 16 characters'],
     [{ tls: { secret: [] } }, 'at least 16 characters'],
     [{ tls: { secret: OLD, selfSigned: true } }, 'Cannot use tls.secret with tls.selfSigned'],
     [{ tls: OLD }, 'Cannot use a string as tls'],

@@ -14,7 +14,9 @@ import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { toJson } from '../../../runtime/node/base/json.ts';
 import { runAdminCommand } from '../../../runtime/node/client-port/admin/admin-commands.ts';
 import type { AdminTarget } from '../../../runtime/node/client-port/admin/admin-status.ts';
+import { connect as connectClient } from '../../../runtime/node/clients/connect.ts';
 import { encodeHeader } from '../../../runtime/node/clients/protocol.ts';
+import { LATEST_CLUSTER_VERSION } from '../../../runtime/node/cluster/cluster-version.ts';
 import { DiskFullError } from '../../../runtime/raft/storage/storage-errors.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
@@ -325,7 +327,91 @@ describe('on hosts', () => {
   });
 });
 
+describe.each(['node', 'host'] as const)('on each %s', (kind) => {
+  const moving = (secret: string) => ({ tls: { secret }, trustNetwork: true });
+
+  it('shows the cluster version', async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    await cluster[kind]('n1');
+    const { admin } = operatorOf(cluster);
+
+    await expect
+      .poll(async () => (await admin('status')).text)
+      .toContain(`Cluster version: ${LATEST_CLUSTER_VERSION}. n1 supports up to ${LATEST_CLUSTER_VERSION}.`);
+  });
+
+  it('names the founder that a new cluster waits for, as a client does', async () => {
+    const cluster = await LibraryCluster.prepare('n1', 'n2', 'n3');
+    await Promise.all([cluster[kind]('n1'), cluster[kind]('n2')]);
+    const { admin } = operatorOf(cluster, ['n1']);
+    const endpoints = [cluster.endpointOf('n1')];
+    const client = connectClient({ endpoints, secret: CLIENT_SECRET, requestTimeoutMs: 1000 });
+    onTestFinished(() => client.close());
+
+    await expect.poll(async () => (await admin('status')).text).toMatch(/has not met n3\.|Start n3,/);
+
+    const [status, list] = await Promise.all([admin('status'), admin('list')]);
+    expect(status.text).not.toMatch(/majority|backup|remove/);
+    expect(list.text).toContain('has not met n3.');
+    await expect(openMap(client, 'settings').get('colour')).rejects.toThrow('has not met n3.');
+  });
+
+  it('reports a member that has fallen back to plaintext, until it has the same secret', async () => {
+    const cluster = await LibraryCluster.prepare('n1', 'n2');
+    await cluster[kind]('n1', moving('the secret of the peers'));
+    const mistaken = await cluster[kind]('n2', moving('another secret of the peers'));
+    const { admin } = operatorOf(cluster);
+
+    const text = expect.stringMatching(/leads.*has a TLS secret, but talks to n[12] without TLS/s);
+    await expect.poll(() => admin('status')).toMatchObject({ code: 1, text });
+
+    await ('stop' in mistaken ? mistaken.stop() : mistaken.close());
+    await cluster[kind]('n2', moving('the secret of the peers'));
+    await expect.poll(() => admin('status')).toMatchObject({ code: 0 });
+  });
+
+  it('reports that too if the member that responds is the one without a secret', async () => {
+    const cluster = await LibraryCluster.prepare('n1');
+    await cluster[kind]('n1');
+    const { admin } = operatorOf(cluster);
+    if (kind === 'node') await admin('add-member', 'n2', cluster.addressOf('n2'));
+
+    await cluster[kind]('n2', moving('the secret of the peers'));
+
+    const text = expect.stringMatching(/As n1 sees it.*n2 has a TLS secret, but talks to n1 without TLS/s);
+    await expect.poll(() => admin('status')).toMatchObject({ code: 1, text });
+  });
+});
+
 describe('access', () => {
+  it.each([
+    ['\n', ''],
+    ['', '\r\n'],
+  ])('ignores the line end %j after the secrets of a member, and %j after its own', async (theirs, own) => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const secret = 'the secret of the operators';
+    const secrets = { tls: { secret: 'the secret of the clients' }, admin: { secrets: [secret + theirs] } };
+    await cluster.node('n1', { clients: { listen: cluster.endpointOf('n1'), ...secrets } });
+
+    expect(await operatorOf(cluster, ['n1'], secret + own).admin('list')).toMatchObject({ code: 0 });
+  });
+
+  it.each([
+    ['\n', '127.1', 'it is empty'],
+    ['short', '127.1', 'fewer than 16 characters'],
+    ['short', '127.0.0.1', 'fewer than 16 characters'],
+  ])('says what is wrong with the secret %j for a TLS port at %s', async (secret, host, words) => {
+    const cluster = await LibraryCluster.prepare('n1');
+    const listen = cluster.endpointOf('n1');
+    const secrets = { tls: { secret: 'the secret of the clients' }, admin: { secrets: ['x'.repeat(16)] } };
+    await cluster.node('n1', { clients: { listen, ...secrets } });
+    const { admin } = operatorOf(cluster, ['n1'], secret);
+
+    const { text } = await admin('list', '--endpoints', listen.replace('127.0.0.1', host));
+
+    expect(text).toContain(words);
+  });
+
   it("is denied with a client's secret, and on a port without the option", async () => {
     const cluster = await LibraryCluster.prepare('n1', 'n2');
     await cluster.node('n1');
@@ -415,6 +501,7 @@ describe('access', () => {
   it.each([
     [{}, 'it admits no operator'],
     [{ secrets: [CLIENT_SECRET] }, 'clients have one of its secrets too'],
+    [{ secrets: [`${CLIENT_SECRET}\n`] }, 'clients have one of its secrets too'],
     [{ secrets: [undefined] }, 'check that the variable is set'],
     [{ commonNames: ['operator'] }, 'no CA verifies'],
   ])('is not configured with %j', async (admin, words) => {

@@ -22,7 +22,8 @@ import type {
 } from '../../../runtime/node/clients/admin-protocol.ts';
 import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
 import { readTextFile } from '../../../runtime/node/text-files/read-text-file.ts';
-import { isTlsSecret } from '../../../runtime/node/tls/shared-secrets.ts';
+import { isTlsSecret, SHORT_SECRET } from '../../../runtime/node/tls/shared-secrets.ts';
+import { addressOf, isThisMachine } from '../../../runtime/node/transport/endpoint.ts';
 import { CommandLineError } from '../../../runtime/server/command-line/command-errors.ts';
 import { Output } from '../../lib/terminal/output.ts';
 import { StatusLine } from '../../lib/terminal/status-line.ts';
@@ -209,7 +210,20 @@ function optionsOf({ endpoints, secretFile, cacert, cert, key, tls, trustNetwork
   };
   if (tls === true || (cacert ?? cert) !== undefined) return { ...options, tls: files };
   // A port with a TLS secret takes the secrets of operators as keys too. One on loopback may have no TLS.
-  return isTlsSecret(secret) ? { ...options, tls: { secret }, trustLoopback: true } : options;
+  if (isTlsSecret(secret)) return { ...options, tls: { secret }, trustLoopback: true };
+  if (secret !== undefined) checkPlaintextSecret(secret, options);
+  return options;
+}
+
+/** Such a secret is more often a mistake than one for a port without TLS. */
+function checkPlaintextSecret(secret: string, { endpoints, trustNetwork }: AdminOptions): void {
+  const next = 'Check --secret-file or RAFTCHART_ADMIN_SECRET.';
+  if (secret.trim() === '') throw new CommandLineError(`Cannot use the admin secret: it is empty. ${next}`);
+  if (trustNetwork || endpoints.every((each) => isThisMachine(addressOf('a member', each).host))) return;
+  throw new CommandLineError(
+    `${SHORT_SECRET} ${next} If the port has a certificate, pass its CA with --cacert. If it has no ` +
+      'TLS, and the network is private, --trust-network sends the secret in the clear.',
+  );
 }
 
 function secretIn(path: string): string {

@@ -5,16 +5,20 @@ import { NotLeaderError } from '../../../base/errors.ts';
 import { RaftHost } from '../../../groups/raft-host.ts';
 import { describeProblem, type HealthProblem } from '../../../member/health.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
+import { awaitedFoundersText } from '../../../raft/requests/request-states.ts';
 import { tablesOfHosts } from '../../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../../tables/tables-status.ts';
+import { LATEST_CLUSTER_VERSION } from '../../cluster/cluster-version.ts';
 import { growProblem } from '../../cluster/grow.ts';
 import type { History } from '../../cluster/history.ts';
 import { historyKeepers } from '../../data-directory/history-keeper.ts';
+import type { PlaintextFallback, TcpTransport } from '../../transport/tcp-transport.ts';
 import { actorProblems } from './actor-calls.ts';
-import { healthOfMembers } from './member-health.ts';
+import { awaitedFoundersOf, healthOfMembers } from './member-health.ts';
 
 export interface AdminTarget {
   readonly member: RaftNode | RaftHost;
+  readonly transport: Pick<TcpTransport, 'clusterVersion' | 'plaintextFallbacks'>;
   /** Why this member has last rejected each peer, or was rejected by it. */
   readonly rejections: ReadonlyMap<string, string>;
 }
@@ -24,6 +28,8 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
   readonly member: string;
   /** The version of the package that it runs. */
   readonly raftchartVersion: string;
+  /** The one that the member uses, and the highest that it supports. The previous release omits them. */
+  readonly clusterVersion?: { readonly current: number; readonly supported: number };
   /** Null until the member knows it. */
   readonly history?: History | null;
   /** On hosts, the next four fields describe the group of locks, maps and typed machines. */
@@ -44,13 +50,26 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
 }
 
 export async function adminStatus(target: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
-  const status = await groupStatus(target, atLeader);
+  const { transport } = target;
+  const [status, fallbacks] = await Promise.all([
+    groupStatus(target, atLeader),
+    transport.plaintextFallbacks(),
+  ]);
   const admission = historyKeepers.get(target.member)?.admission;
   // A restored server that lacks the first snapshot knows no members, and a foreign peer need not be one.
   const isNamed = (text: string) => status.problems.some((problem) => problem.includes(text));
   const mismatches = [...(admission?.mismatches().values() ?? [])].filter((text) => !isNamed(text));
-  return { ...status, history: admission?.history ?? null, problems: [...status.problems, ...mismatches] };
+  return {
+    ...status,
+    history: admission?.history ?? null,
+    clusterVersion: { current: transport.clusterVersion, supported: LATEST_CLUSTER_VERSION },
+    problems: [...status.problems, ...mismatches, ...fallbacks.map(fallbackProblem)],
+  };
 }
+
+const fallbackProblem = ({ from, to }: PlaintextFallback) =>
+  `${from} has a TLS secret, but talks to ${to} without TLS: ${to} has another secret, or none. ` +
+  'Restart the one that differs with the tls.secret of the others. Keep trustNetwork until then.';
 
 async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
   const node = member instanceof RaftHost ? await member.sharedNode() : member;
@@ -67,7 +86,8 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
   }
   const health = await healthOfMembers(node);
   const status = statusOf(node);
-  const problems = [...ofStore, ...memberProblems(status, health, rejections), growProblem(node)];
+  const ofMembers = memberProblems(status, health, rejections, awaitedFoundersOf(node));
+  const problems = [...ofStore, ...ofMembers, growProblem(node)];
   return { ...status, problems: problems.filter((problem) => problem !== false) };
 }
 
@@ -106,22 +126,25 @@ function memberProblems(
   { member, leader, members }: Omit<AdminStatus, 'problems'>,
   health: ReadonlyMap<string, HealthProblem | null>,
   rejections: AdminTarget['rejections'],
+  awaitedFounders: readonly string[] | undefined,
 ): readonly string[] {
   const waiting =
     'It waits for its data. If it is new, run add-member. After a restore, start the member whose id sorts first.';
   const withoutQuorum = 'Start a majority of the voters. If they are gone for good, restore a backup.';
   const rejected = (id: string) =>
     rejections.has(id) && `${id} is not connected, and was rejected: ${rejections.get(id)}`;
+  const otherwise = members.length === 0 ? waiting : withoutQuorum;
+  const next = awaitedFounders ? awaitedFoundersText(awaitedFounders) : otherwise;
+  const orRemove = awaitedFounders ? '' : ', or remove it if its disk is gone for good';
   return [
-    leader === null && `${member} knows no leader. ${members.length === 0 ? waiting : withoutQuorum}`,
+    leader === null && `${member} knows no leader. ${next}`,
     ...[...health].map(
       ([id, problem]) =>
         problem !== null && (problem !== 'noLeader' || leader !== null) && describeProblem(id, problem),
     ),
     ...members.map(
       ({ id, isConnected }) =>
-        !isConnected &&
-        (rejected(id) || `${id} is not connected. Start it, or remove it if its disk is gone for good.`),
+        !isConnected && (rejected(id) || `${id} is not connected. Start it${orRemove}.`),
     ),
   ].filter((problem) => problem !== false);
 }

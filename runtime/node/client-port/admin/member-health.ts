@@ -26,6 +26,12 @@ export async function healthOfMembers(node: RaftNode): Promise<ReadonlyMap<strin
   return new Map([[node.id, node.healthProblem], ...others]);
 }
 
+/** The founders that a new cluster waits for. Undefined if that is not why the node has no leader. */
+export function awaitedFoundersOf(node: RaftNode): readonly string[] | undefined {
+  const bar = node.campaignBar;
+  return bar?.reason === 'awaitsFounders' && node.status().leaderId === null ? bar.peers : undefined;
+}
+
 async function problemOf(node: RaftNode, peer: NodeId): Promise<HealthProblem | null> {
   try {
     const response = await peerQueries.get(node)?.(peer, toJson({ ask: 'health' }), QUERY_TIMEOUT_MS);

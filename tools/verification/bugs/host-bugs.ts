@@ -121,7 +121,7 @@ const tableBugs: readonly KnownBug[] = [
     id: 'changes-one-by-one',
     name: 'changeAll changes its first key in a command of its own',
     why: 'Readers see only some of the changes.',
-    simulation: { mode: 'tables', check: 'changeAll', firstSeed: 3 },
+    simulation: { mode: 'tables', check: 'changeAll', firstSeed: 6 },
     path: 'runtime/tables/table-data.ts',
     from: 'const comparisons = changes.flatMap(',
     to: "if (!('expected' in first)) await this.#change(shardKey, success.shift()!);\nconst comparisons = changes.flatMap(",

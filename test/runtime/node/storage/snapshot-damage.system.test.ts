@@ -229,6 +229,6 @@ it('a directory of format version 2 is rejected as outdated, and not changed', a
 
   expect(refusal).toBeInstanceOf(OutdatedStorageError);
   expect(refusal).toMatchObject({ found: 2, wanted: 10 });
-  expect(refusal?.message).toMatch(/format version 2, and this binary reads versions 3 to 9/);
+  expect(refusal?.message).toMatch(/format version 2, and this binary reads versions 3 to 10/);
   expect(left).toEqual(old);
 });

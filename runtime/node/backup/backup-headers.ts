@@ -38,6 +38,8 @@ export interface Manifest {
   readonly missing: readonly ItemName[];
   /** The tables that it leaves out because they are being restored. Earlier releases omit this. */
   readonly restoring?: readonly string[];
+  /** The history ids of the groups that the application has deleted. Earlier releases omit this. */
+  readonly deleted?: readonly string[];
   /** Null unless the member is a host with a directory. Earlier releases omit this, and `isSaved`. */
   readonly directory?: Mark | null;
   /** True if the file was saved from a stopped host, so that `createdMs` says nothing about its data. */

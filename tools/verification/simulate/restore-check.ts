@@ -4,13 +4,13 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
+import { DIRECTORY, type RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { type MapStore, type NodeWithStore, openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { NodeMachine } from '../../../runtime/member/node-machine.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { type Backup, readBackup } from '../../../runtime/node/backup/backup-contents.ts';
-import { BackupReader } from '../../../runtime/node/backup/backup-file.ts';
+import { labelOf } from '../../../runtime/node/backup/backup-headers.ts';
 import { environmentOf } from '../../../runtime/node/system/system-environment.ts';
 import { absentMachine } from '../../../runtime/raft/absent-machine.ts';
 import { onlyKey, put, range } from '../../../runtime/store/build-requests.ts';
@@ -19,6 +19,7 @@ import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { decodeResult } from '../../../runtime/store/result-encoding.ts';
 import type { CommittedEntry } from '../../../spec/properties/cluster-view.ts';
+import { ChainedWrites, readerOfFile } from './backup-cut.ts';
 import { isExcused } from './excuses.ts';
 import type { HostsPlan } from './hosts/hosts-plan.ts';
 import type { World } from './world.ts';
@@ -48,6 +49,9 @@ export class RestoreCheck {
   readonly #requiredGroups: readonly string[];
   /** The files that make up `backup`. */
   readonly files: Buffer[] = [];
+  /** The writes that hosts make during their backups. */
+  readonly chain = new ChainedWrites(() => ++this.#linkCount);
+  #linkCount = 0;
   #attempts = 0;
   #highestOldToken = 0;
 
@@ -65,14 +69,23 @@ export class RestoreCheck {
     const path = `/attempt-${++this.#attempts}`;
     await backUp(member, path, { allowMissing: true });
     const bytes = environmentOf(member).files.readAll(path);
-    const file = readerOfFile(bytes);
-    for (const [group, { header }] of (await readBackup([file], {})).groups)
+    const { groups, missing } = await readBackup([readerOfFile(bytes)], {});
+    for (const [group, { header }] of groups)
       if (header.index < (committed.get(group) ?? 0))
         world.fail('backup', member.id, `${group} ends at ${header.index}, but more was committed before.`);
+    const isNamed = (group: string) =>
+      missing.some((line) => line === labelOf({ group }) || line.startsWith('any group'));
+    const omitted = this.#requiredGroups.find(
+      (group) => committed.get(group) && !groups.has(group) && !isNamed(group),
+    );
+    if (omitted !== undefined) world.fail('backup', member.id, `It lacks ${omitted}, and does not say so.`);
+    const tear = await this.chain.tearIn(bytes);
+    if (tear !== null) world.fail('cut', member.id, tear);
     // The file of a node has everything, but may still be being read.
     if (this.backup !== null || (!('openGroup' in member) && this.files.length > 0)) return;
     this.files.push(bytes);
     const backup = await readBackup(this.files.map(readerOfFile), {});
+    if (backup.missing.includes(labelOf({ group: DIRECTORY }))) return;
     if (this.#requiredGroups.every((group) => backup.groups.has(group))) this.backup = backup;
   }
 
@@ -130,11 +143,4 @@ export class RestoreCheck {
 
 function readerOf(read: (query: Parameters<MapStore['read']>[0]) => unknown): NodeWithStore {
   return { sharedStore: { read: async (query) => read(query) } as MapStore };
-}
-
-function readerOfFile(bytes: Buffer): BackupReader {
-  const read = async (target: Buffer, at: number, length: number, offset: number) => ({
-    bytesRead: bytes.copy(target, at, offset, offset + length),
-  });
-  return new BackupReader('the backup', { read }, bytes.length);
 }

@@ -1,8 +1,11 @@
 /** Applies `RestoreCheck` to every group, and compares the restored table with its history. */
 
-import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { labelOf } from '../../../../runtime/node/backup/backup-headers.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
+import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Programs } from '../deploys/programs.ts';
 import { RestoreCheck } from '../restore-check.ts';
 import type { Operator } from './host-operator.ts';
@@ -14,6 +17,8 @@ import type { TableClients } from './table-clients.ts';
 import type { Workload } from './workload.ts';
 
 const MAX_THINK_TICKS = 1000;
+/** It bounds the cost of a backup that waits for a long time. */
+const MAX_LINKS_PER_BACKUP = 20;
 
 export class HostsBackup {
   readonly check: RestoreCheck;
@@ -22,6 +27,7 @@ export class HostsBackup {
   readonly #clients: TableClients | null;
   readonly #operator: Operator;
   readonly #names: readonly string[];
+  readonly #random: SeededRandom;
   /** Of the cluster that runs now. */
   #programs: Programs | null = null;
   /** Undefined until a backup of a table has begun. */
@@ -32,6 +38,7 @@ export class HostsBackup {
   constructor(old: HostDependencies, clients: TableClients | null, operator: Operator) {
     const logs = () => new Map([...old.groups.byName].map(([name, { watch }]) => [name, watch.committed]));
     this.#old = old;
+    this.#random = old.world.random.fork('chain');
     this.#clients = clients;
     this.#operator = operator;
     this.#names = [SHARED_GROUP, ...old.world.plan.groups.map(({ name }) => name)];
@@ -78,7 +85,6 @@ export class HostsBackup {
     this.#scanRestored ??= this.#clients?.beginBackup();
     const [operator, beganTick] = [this.#operator, program.world.timeline.tick];
     const excuses = {
-      NotLeaderError: /has not listed its groups/,
       // A getter, because the operator may drop a table after the backup has begun.
       get TableDroppedError() {
         return operator.hasDroppedSince(beganTick);
@@ -91,7 +97,27 @@ export class HostsBackup {
       await this.check.backUp(program.member);
       this.#checkCopies(program);
     };
-    return program.call('back up', backUp, { excuses });
+    const backup = program.call('back up', backUp, { excuses });
+    return Promise.all([backup, program.member instanceof RaftHost && this.#writeChain(backup)]);
+  }
+
+  /** Until the backup ends, writes through any host to its groups and to the table, one key after the other. */
+  async #writeChain(backup: Promise<unknown>): Promise<void> {
+    const random = this.#random;
+    let isOver = this.check.backup !== null;
+    void backup.then(() => {
+      isOver = true;
+    });
+    for (let count = 0; count < MAX_LINKS_PER_BACKUP && !isOver; count += 1) {
+      const { program } = random.pick(this.#old.hosts);
+      if (program === null) continue;
+      const [clients, { chain }] = [this.#clients, this.check];
+      const [group, node] = random.pick([[SHARED_GROUP, program.host] as const, ...program.nodes]);
+      const set = (key: string) => program.call('chain', () => openMap(node, 'chain').set(key, true));
+      if (clients !== null && program.table !== null && random.chance(0.5))
+        await chain.add(labelOf({ name: TABLES.old }), (key) => clients.writeLink(program, random, key));
+      else await chain.add(labelOf({ group }), async (key) => typeof (await set(key)) === 'object');
+    }
   }
 
   /** The new cluster is judged by the headers, so they must have what the operator has configured. */

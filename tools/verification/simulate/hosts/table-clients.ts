@@ -117,6 +117,14 @@ export class TableClients {
       this.#history.scan(this.#storeOf(program, table), {}, call);
   }
 
+  /** Writes a new key that ends with `marker`, to any shard. Resolves with whether that was acknowledged. */
+  async writeLink(program: HostProgram, random: SeededRandom, marker: string): Promise<boolean> {
+    const register = registerOf(`${random.pick([...'acfkpz'])}${marker}`);
+    const store = this.#storeOf(program, program.table as Table<string>);
+    this.#history.add([register]);
+    return (await this.#history.change(store, register, random, { bytes: 0 })).kind === 'ok';
+  }
+
   #repeat(client: number, maxThinkTicks: number, act: (caller: Caller) => Promise<unknown>): void {
     this.#workload.repeat(`client/${client}`, maxThinkTicks, async (program, random) => {
       const { table } = program;

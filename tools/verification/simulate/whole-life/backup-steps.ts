@@ -1,20 +1,20 @@
-/** The nightly job, and the rules for what a backup may lack and replace. */
+/** The nightly job, and what can happen to it. */
 
 import { join } from 'node:path';
-import { defined } from '../../../../runtime/base/assert.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
-import { type BackupContents, checkBackup } from '../../../../runtime/node/backup/backup-contents.ts';
+import type { BackupContents } from '../../../../runtime/node/backup/backup-contents.ts';
+import { checkFiles, labelsIn, lastCopiesIn, namesAsMissing } from './backup-check.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
-import type { DataSet } from './data-set.ts';
+import { BackupLoad } from './backup-load.ts';
+import { checkData } from './data-check.ts';
+import { foundGroup, removeGroup } from './group-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
-import { type Cluster, type Step, without } from './operated-cluster.ts';
-import { type Operator, textOf } from './operator.ts';
+import type { Cluster, Step } from './operated-cluster.ts';
+import { textOf } from './operator.ts';
 
 const NIGHTLY = join(BACKUP_FOLDER, 'nightly');
-/** "A host counts as down after 5 s of silence", and it takes some seconds to connect again. */
-const RECONNECT_TICKS = 8000;
-
-export const labelsIn = ({ items }: BackupContents) => items.map(({ item }) => item);
+/** More than the number of files that are kept if none has a last copy. */
+const NIGHT_COUNT = 5;
 
 /** The job runs whatever state the cluster is in, but it must succeed only if everything serves. */
 export const backUpCluster: Step = (cluster) => {
@@ -30,80 +30,118 @@ export const backUpCluster: Step = (cluster) => {
   };
 };
 
-/** Uses a member that has everything, or else follows "Back up several hosts". */
+/** Only a backup that no recent fault disturbs must be a cut, and must not delay writes. */
+const backUpCalmCluster: Step = (cluster) => {
+  if (cluster.absent.length > 0 || cluster.data.length === 0) return null;
+  return async () => {
+    await cluster.awaitCalm();
+    await backUpCluster(cluster)?.();
+  };
+};
+
+/** The member stays down until the others have taken writes, so its restart cannot be what ends a pause. */
+const crashDuringBackup: Step = (cluster) => {
+  const { operator, running } = cluster;
+  const { random } = operator;
+  if (cluster.data.length === 0 || running.length < 3) return null;
+  return async () => {
+    const machine = random.pick(running);
+    operator.note(`back up on ${machine.id}, which crashes`);
+    const backup = operator.attempt(() => backUpTo(cluster, machine, NIGHTLY, true), 600_000);
+    await operator.sleep(random.below(random.pick([100, 500])));
+    machine.state = 'down';
+    machine.hasPower = random.chance(0.5);
+    machine.crash();
+    await backup;
+    await checkData(cluster);
+    await cluster.start([machine]);
+  };
+};
+
+/** The nightly path has lost sight of some data. Then each night has a group that is gone the next day. */
+const passNights: Step = (cluster) => {
+  const { operator, running, files } = cluster;
+  const isInNightly = (identity: string) => files.get(NIGHTLY)?.data.some((set) => set.identity === identity);
+  const isOnlyKept = lastCopiesIn(cluster, NIGHTLY).some(({ identity }) => !isInNightly(identity));
+  if (!isOnlyKept || !cluster.hasMajorityOfHosts) return null;
+  return async () => {
+    const machine = operator.random.pick(running);
+    operator.note(`${NIGHT_COUNT} nights pass on ${machine.id}`);
+    for (let night = 0; night < NIGHT_COUNT; night += 1) {
+      const group = await foundGroup(cluster, cluster.newName('g'), [machine]);
+      await operator.attempt(() => backUpTo(cluster, machine, NIGHTLY, true), 600_000);
+      await removeGroup(cluster, group);
+    }
+  };
+};
+
+/** Uses a member that has everything, or else follows "Back up several hosts". Rejects if it lacks data. */
 async function runJob(cluster: Cluster): Promise<void> {
   const { running, groups } = cluster;
   const hasAll = (machine: MemberMachine) =>
     groups.every((group) => machine.groups.has(group.name) || cluster.runnersOf(group).length === 0);
   const [complete] = cluster.operator.random.sample(running.filter(hasAll), 1);
   if (complete !== undefined) {
-    await backUpTo(cluster, complete, NIGHTLY);
+    const { missing } = await backUpTo(cluster, complete, NIGHTLY, false);
     cluster.lastBackup = [NIGHTLY];
+    const isDue = (line: string) => cluster.hasMajorityOfHosts || !line.startsWith('any group');
+    if (missing.some(isDue)) throw new Error(`It lacks ${missing.join(', ')}.`);
     return;
   }
   const pathOf = ({ id }: MemberMachine) => join(BACKUP_FOLDER, `host-${id}`);
   // If the job fails halfway, these files are of different backups.
   if (!cluster.lastBackup.includes(NIGHTLY)) cluster.lastBackup = [];
-  for (const machine of running) await backUpTo(cluster, machine, pathOf(machine));
+  const labels: string[] = [];
+  for (const machine of running)
+    labels.push(...labelsIn(await backUpTo(cluster, machine, pathOf(machine), true)));
   cluster.lastBackup = running.map(pathOf);
+  const absent = groups.find(({ label }) => !labels.includes(label));
+  if (absent !== undefined) throw new Error(`No file has ${absent.label}.`);
 }
 
-async function backUpTo(cluster: Cluster, machine: MemberMachine, path: string): Promise<void> {
-  const { operator, generation } = cluster;
-  const beganTick = operator.tick;
+/** Backs up under load, and checks the files. Sometimes a second job writes to the same path meanwhile. */
+async function backUpTo(cluster: Cluster, machine: MemberMachine, path: string, allowMissing: boolean) {
+  const { operator } = cluster;
+  const { random } = operator;
   const data = structuredClone(cluster.data);
-  const options = { allowMissing: path !== NIGHTLY };
-  const { files: folder } = operator.environment;
-  const readFile = () => (folder.exists(path) ? folder.readAll(path) : null);
-  const before = readFile();
-  const outcome = await operator.attempt(() => machine.call(({ member }) => backUp(member, path, options)));
-  const result = outcome instanceof Error ? textOf(outcome) : labelsIn(outcome).join(', ');
-  operator.note(`  ${machine.id} to ${path}: ${result}`);
-
-  // A process that crashes may have replaced the file first.
-  const after = readFile();
-  if (after !== null && !before?.equals(after)) {
-    const contents = await checkBackup(operator.environment, [path]);
-    const absent = data.filter(({ label }) => !labelsIn(contents).includes(label));
-    for (const set of absent)
-      if (!mayLack(cluster, set, contents, { machine, beganTick }))
-        operator.fail('backup', `${path} lacks ${set.label}, and does not say so.`);
-    if (before !== null) checkReplacedFile(cluster, path, before, absent);
-    cluster.files.set(path, { data: without(data, ...absent), generation });
+  const load = new BackupLoad(cluster);
+  const jobs = [runBackup(cluster, machine, path, allowMissing)];
+  if (random.chance(0.2)) {
+    const rival = random.pick(cluster.running);
+    jobs.push(operator.sleep(random.below(30)).then(() => runBackup(cluster, rival, path, true)));
   }
-  if (!(outcome instanceof Error)) return;
+  const outcomes = await load.during(cluster.data, Promise.all(jobs));
+  const results = outcomes.flatMap((each) => (each instanceof Error ? [] : each));
+  await checkFiles(cluster, { path, data, results, load });
+
+  const outcome = outcomes[0] as BackupContents | Error;
+  if (!(outcome instanceof Error)) return outcome;
   if (outcome.name === 'BackupFileError') moveAwayIfForeign(cluster, machine, path);
   throw outcome;
 }
 
-/** The exceptions of the manual to "nothing is left out silently". */
-function mayLack(
-  cluster: Cluster,
-  set: DataSet,
-  { missing }: BackupContents,
-  { machine, beganTick }: { readonly machine: MemberMachine; readonly beganTick: number },
-): boolean {
-  if (set.kind === 'table') return set.isRestoring || missing.includes('the tables');
-  if (missing.includes(set.label)) return true;
-  const maySeemDown = ({ disturbedTick }: MemberMachine) => disturbedTick > beganTick - RECONNECT_TICKS;
-  if (set.kind === 'map' || machine.groups.has(set.name)) return false;
-  return maySeemDown(machine) || cluster.runnersOf(set).every(maySeemDown);
-}
-
-/** If the new file lacks something that the operator has not deleted, the old one must still be there. */
-function checkReplacedFile(cluster: Cluster, path: string, bytes: Buffer, absent: readonly DataSet[]): void {
-  const { files } = cluster;
-  const operator: Operator = cluster.operator;
-  const folder = operator.environment.files;
-  const present = folder.list(BACKUP_FOLDER).map((name) => join(BACKUP_FOLDER, name));
-  // Only the last three old files stay.
-  for (const gone of without([...files.keys()], ...present)) files.delete(gone);
-  const old = defined(files.get(path));
-  const due = old.data.find((set) => absent.some(({ label }) => label === set.label));
-  if (due === undefined) return;
-  const kept = present.find((each) => each.startsWith(path) && folder.readAll(each).equals(bytes));
-  if (kept === undefined) operator.fail('backup', `The backup has replaced the file that had ${due.label}.`);
-  files.set(kept, old);
+/** Resolves with the contents of the file if it was written, even if it lacks a group. */
+async function runBackup(cluster: Cluster, machine: MemberMachine, path: string, allowMissing: boolean) {
+  const { operator } = cluster;
+  const outcome = await operator.attempt(() =>
+    machine.call(({ member }) => backUp(member, path, { allowMissing })),
+  );
+  const isIncomplete = outcome instanceof Error && outcome.name === 'IncompleteBackupError';
+  const contents: BackupContents | Error = isIncomplete ? Reflect.get(outcome, 'result') : outcome;
+  if (contents instanceof Error) {
+    operator.note(`  ${machine.id} to ${path}: ${textOf(contents)}`);
+    return contents;
+  }
+  operator.note(
+    `  ${machine.id} to ${path}: ${labelsIn(contents).join(', ')}; missing [${contents.missing}]`,
+  );
+  const lacksGroup = cluster.groups.some((group) => namesAsMissing(contents, group));
+  if (allowMissing ? isIncomplete : lacksGroup && !isIncomplete)
+    operator.fail(
+      'backup',
+      `With allowMissing: ${allowMissing}, it ${isIncomplete ? 'rejects' : 'resolves'}.`,
+    );
+  return contents;
 }
 
 /**
@@ -112,11 +150,16 @@ function checkReplacedFile(cluster: Cluster, path: string, bytes: Buffer, absent
  */
 function moveAwayIfForeign(cluster: Cluster, machine: MemberMachine, path: string): void {
   const file = cluster.files.get(path);
-  const isOwn = file?.generation === cluster.generation || cluster.restoredFrom.includes(path);
-  const hasCommonGroup = file?.data.some(({ kind, name }) => kind === 'map' || machine.groups.has(name));
-  if (isOwn && hasCommonGroup) return;
+  if (file === undefined) return;
+  const isOwn = file.generation === cluster.generation || cluster.restoredFrom.includes(path);
+  const isCommon = ({ identity }: { identity: string }) =>
+    cluster.groups.some((group) => group.identity === identity && machine.groups.has(group.name));
+  if (isOwn && file.data.some((set) => set.kind === 'map' || isCommon(set))) return;
   cluster.operator.note(`  move ${path} away`);
   cluster.operator.environment.files.remove(path);
   cluster.files.delete(path);
   if (cluster.lastBackup.includes(path)) cluster.lastBackup = [];
 }
+
+export const backupSteps = [backUpCalmCluster, crashDuringBackup];
+export const keptFileSteps = [passNights];

@@ -1,8 +1,9 @@
 /** With a majority running, everything serves, and has all keys that were acknowledged. */
 
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { type NodeWithStore, openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
-import type { DataSet } from './data-set.ts';
+import type { DataSet, Group } from './data-set.ts';
 import type { MemberMachine } from './member-machine.ts';
 import type { MemberProgram } from './member-program.ts';
 import { type Cluster, idsOf, without } from './operated-cluster.ts';
@@ -23,7 +24,7 @@ export async function checkData(cluster: Cluster): Promise<void> {
   await Promise.all(checks);
 }
 
-async function checkOn(cluster: Cluster, machine: MemberMachine, set: DataSet): Promise<void> {
+export async function checkOn(cluster: Cluster, machine: MemberMachine, set: DataSet): Promise<void> {
   const { operator } = cluster;
   const where = `${set.label} on ${machine.id}, with [${idsOf(cluster.absent)}] down`;
   const key = `${operator.random.pick([...'akz'])}${++cluster.writeCount}`;
@@ -37,19 +38,24 @@ async function checkOn(cluster: Cluster, machine: MemberMachine, set: DataSet): 
   if (lost.length > 0) operator.fail('data', `${lost.length} of ${due.length} keys are gone from ${where}.`);
 }
 
-async function open(program: MemberProgram, set: DataSet): Promise<Handle> {
+export async function open(program: MemberProgram, set: DataSet): Promise<Handle> {
   if (set.kind === 'table') {
     const table = await openTable(program.host, set.name, { splitBy: set.splitBy });
     return { add: (key) => table.set(key, VALUE), keys: () => keysOf(table.entries()) };
   }
-  if (set.kind === 'group' && set.hasStateMachine) {
-    const node = await program.group(set.name);
-    return {
-      add: (key) => node.propose(Buffer.from(key)),
-      keys: async () => JSON.parse(Buffer.from(await node.read(Buffer.from('keys'))).toString()),
-    };
-  }
-  const map = openMap(set.kind === 'map' ? program.host : await program.group(set.name), 'map');
+  return set.kind === 'map' ? handleOfMap(program.host) : handleOf(await program.group(set.name), set);
+}
+
+export function handleOf(node: RaftNode, { hasStateMachine }: Group): Handle {
+  if (!hasStateMachine) return handleOfMap(node);
+  return {
+    add: (key) => node.propose(Buffer.from(key)),
+    keys: async () => JSON.parse(Buffer.from(await node.read(Buffer.from('keys'))).toString()),
+  };
+}
+
+function handleOfMap(owner: NodeWithStore): Handle {
+  const map = openMap(owner, 'map');
   return {
     add: (key) => map.set(key, VALUE),
     keys: async () => [...(await map.entries())].map(([key]) => key),

@@ -7,6 +7,8 @@ interface Keys {
   readonly name: string;
   /** As in the `items` of a backup. */
   readonly label: string;
+  /** Tells it from a deleted set of the same name. A restore keeps it. */
+  readonly identity: string;
   /** Those that it must have. It may have others, whose writes were not acknowledged. */
   keys: string[];
 }
@@ -40,16 +42,18 @@ export type DataSet = SharedMap | Group | TableData;
 
 export const membersOf = ({ voters, learners }: Group) => [...voters, ...learners];
 
+const newKeys = (name: string, label: string): Keys => ({ name, label, identity: name, keys: [] });
+
 export function newSharedMap(): SharedMap {
-  return { kind: 'map', name: SHARED_GROUP, label: labelOf({ group: SHARED_GROUP }), keys: [] };
+  return { kind: 'map', ...newKeys(SHARED_GROUP, labelOf({ group: SHARED_GROUP })) };
 }
 
 export function newGroup(name: string, voters: string[], hasStateMachine: boolean): Group {
-  const label = labelOf({ group: name });
-  return { kind: 'group', name, label, keys: [], hasStateMachine, voters, learners: [], formerHosts: [] };
+  const keys = newKeys(name, labelOf({ group: name }));
+  return { kind: 'group', ...keys, hasStateMachine, voters, learners: [], formerHosts: [] };
 }
 
 export function newTable(name: string, splitBy: TableData['splitBy'], copies: number): TableData {
-  const label = labelOf({ name });
-  return { kind: 'table', name, label, keys: [], splitBy, copies, isRedundant: false, isRestoring: false };
+  const keys = newKeys(name, labelOf({ name }));
+  return { kind: 'table', ...keys, splitBy, copies, isRedundant: false, isRestoring: false };
 }

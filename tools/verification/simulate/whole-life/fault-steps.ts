@@ -71,15 +71,24 @@ export const loseMember: Step = (cluster) => {
 const partition: Step = (cluster) => async () => {
   const { operator } = cluster;
   const machine = operator.random.pick(cluster.running);
-  const shape = operator.random.pick(['isolate', 'isolate', 'deaf', 'mute'] as const);
-  const cut = { shape, server: machine.number, other: 0, sides: 0 };
-  const ticks = operator.random.between(500, 15_000);
-  operator.note(`partition ${machine.id} for ${ticks} ms: ${shape}`);
-  operator.wires.cuts.change(cut, 1);
-  await operator.sleep(ticks);
-  operator.wires.cuts.change(cut, -1);
-  machine.disturbedTick = operator.tick;
+  await whileCutOff(cluster, [machine], () => operator.sleep(operator.random.between(500, 15_000)));
 };
+
+/** Partitions each of the machines from all others, in one direction or both, until `work` is done. */
+export async function whileCutOff<Result>(
+  { operator }: Cluster,
+  machines: readonly MemberMachine[],
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const shape = operator.random.pick(['isolate', 'isolate', 'deaf', 'mute'] as const);
+  const cuts = machines.map(({ number }) => ({ shape, server: number, other: 0, sides: 0 }));
+  if (machines.length > 0) operator.note(`partition ${idsOf(machines)}: ${shape}`);
+  for (const cut of cuts) operator.wires.cuts.change(cut, 1);
+  const result = await work();
+  for (const cut of cuts) operator.wires.cuts.change(cut, -1);
+  for (const machine of machines) machine.disturbedTick = operator.tick;
+  return result;
+}
 
 /** Groups quiesce, and the planner gets to act. */
 const wait: Step =

@@ -2,8 +2,10 @@
 
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';
+import { checkOn } from './data-check.ts';
 import { type Group, membersOf, newGroup } from './data-set.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { MACHINE_PREFIX, type MemberProgram } from './member-program.ts';
 import { type Cluster, idsOf, type Step, without } from './operated-cluster.ts';
 
 const MAX_GROUPS = 3;
@@ -16,29 +18,69 @@ function pickServing(cluster: Cluster): Group | undefined {
 export const createGroup: Step = (cluster) => {
   const { operator, running } = cluster;
   const { random } = operator;
-  if (cluster.groups.length >= MAX_GROUPS) return null;
+  if (cluster.groups.length >= MAX_GROUPS || !cluster.hasMajorityOfHosts) return null;
   return async () => {
     const hosts = random.sample(running, random.pick([1, 2, 3, 3, running.length]));
-    const group = newGroup(cluster.newName('g'), idsOf(hosts), random.chance(0.3));
-    operator.note(
-      `create ${group.name} on ${group.voters}${group.hasStateMachine ? ', with a machine' : ''}`,
-    );
-    cluster.addGroup(group);
-    for (const host of hosts) await openReplica(cluster, host, group);
+    await foundGroup(cluster, cluster.newName(random.chance(0.3) ? MACHINE_PREFIX : 'g'), hosts);
   };
 };
+
+/** Deletes a group, and creates another one of that name on hosts that have never had it. */
+const replaceGroup: Step = (cluster) => {
+  const { operator, running } = cluster;
+  const old = operator.random.pick(cluster.groups);
+  if (old === undefined || cluster.absent.length > 0) return null;
+  const hosts = operator.random.sample(strangersOf(cluster, old), operator.random.between(1, 3));
+  if (hosts.length === 0) return null;
+  return async () => {
+    await removeGroup(cluster, old);
+    // The other hosts learn of a deletion only from those that had the group.
+    for (const host of running) host.disturbedTick = operator.tick;
+    await cluster.awaitCalm();
+    const group = await foundGroup(cluster, old.name, hosts);
+    group.formerHosts.push(...old.formerHosts);
+  };
+};
+
+/** Resolves after the first write, because only then is the name certain to be taken. */
+export async function foundGroup(cluster: Cluster, name: string, hosts: readonly MemberMachine[]) {
+  const identity = cluster.newName(`${name}/`);
+  const group = { ...newGroup(name, idsOf(hosts), name.startsWith(MACHINE_PREFIX)), identity };
+  cluster.operator.note(`create ${name} on ${group.voters}`);
+  cluster.addGroup(group);
+  for (const host of hosts) await openReplica(cluster, host, group);
+  await checkOn(cluster, cluster.operator.random.pick(hosts), group);
+  return group;
+}
+
+/** The running hosts that have never had a replica of the group. */
+export const strangersOf = ({ running }: Cluster, group: Group) =>
+  running.filter(({ id }) => ![...membersOf(group), ...group.formerHosts].includes(id));
 
 const deleteGroup: Step = (cluster) => {
   const group = cluster.operator.random.pick(cluster.groups);
   if (group === undefined) return null;
-  const hosts = cluster.members.filter(({ groups }) => groups.has(group.name));
-  if (hosts.some(({ state }) => state === 'down')) return null;
-  return async () => {
-    cluster.operator.note(`delete ${group.name}`);
-    for (const host of hosts) await deleteReplica(cluster, host, group);
-    cluster.data = without(cluster.data, group);
-  };
+  const isDown = cluster.members.some(({ groups, state }) => groups.has(group.name) && state === 'down');
+  return isDown ? null : () => removeGroup(cluster, group);
 };
+
+/** Deletes each replica, and gives up those of hosts that are gone but were not removed with `removeHost`. */
+export async function removeGroup(cluster: Cluster, group: Group): Promise<void> {
+  const { operator } = cluster;
+  const hosts = cluster.members.filter(({ groups }) => groups.has(group.name));
+  const holders = cluster.hasDirectory ? idsOf(hosts) : without(membersOf(group), ...group.formerHosts);
+  const gone = without(holders, ...idsOf(cluster.running));
+  operator.note(`delete ${group.name}${gone.length > 0 ? `, and give up its replicas on ${gone}` : ''}`);
+  for (const host of hosts) await deleteReplica(cluster, host, group);
+  const giveUp = ({ host }: MemberProgram) =>
+    Reflect.apply(host.removeGroup, host, [group.name, { allowDataLoss: true }]).catch(unlessDeleted);
+  if (gone.length > 0)
+    await operator.insist(`give up ${group.name}`, () => operator.random.pick(cluster.running).call(giveUp));
+  cluster.delete(group);
+}
+
+/** An attempt that ended in a crash may have succeeded. */
+const unlessDeleted = (error: Error) => error.message.includes('has no data') || Promise.reject(error);
 
 /** The first half of "Replace a damaged replica": the host stays a voter until a later step removes it. */
 const deleteDamagedReplica: Step = (cluster) => {
@@ -57,8 +99,7 @@ const addMember: Step = (cluster) => {
   const { random } = cluster.operator;
   const group = pickServing(cluster);
   if (group === undefined) return null;
-  const used = [...membersOf(group), ...group.formerHosts];
-  const host = random.pick(cluster.running.filter(({ id }) => !used.includes(id)));
+  const host = random.pick(strangersOf(cluster, group));
   if (cluster.isOfNodes ? cluster.members.length >= MAX_NODES : host === undefined) return null;
   return async () => {
     const machine = cluster.isOfNodes
@@ -108,14 +149,13 @@ export async function removeMember(cluster: Cluster, group: Group, id: string): 
 }
 
 async function openReplica({ operator }: Cluster, machine: MemberMachine, { name }: Group): Promise<void> {
-  await operator.insist(`open ${name}`, () => machine.call((program) => program.group(name)));
+  await operator.insist(`open ${name}`, () => machine.call((program) => program.open(name)));
 }
 
-async function deleteReplica({ operator }: Cluster, machine: MemberMachine, group: Group): Promise<void> {
+export async function deleteReplica({ operator }: Cluster, machine: MemberMachine, group: Group) {
   group.formerHosts.push(machine.id);
-  if (!machine.groups.delete(group.name) || machine.state !== 'up') return;
-  // An attempt that ended in a crash may have succeeded.
-  const unlessDeleted = (error: Error) => error.message.includes('has no data') || Promise.reject(error);
+  machine.groups.delete(group.name);
+  if (machine.state !== 'up') return;
   await operator.insist(`delete ${group.name} on ${machine.id}`, () =>
     machine.call(({ host }) => host.removeGroup(group.name).catch(unlessDeleted)),
   );
@@ -151,4 +191,4 @@ function hasCommitted(node: RaftNode, group: Group, id: string): boolean {
 }
 
 export const membershipSteps = [addMember, promoteLearner, removeSomeMember];
-export const groupSteps = [deleteGroup, deleteDamagedReplica];
+export const groupSteps = [deleteGroup, replaceGroup, deleteDamagedReplica];

@@ -2,10 +2,11 @@
 
 import * as operations from '../../../../runtime/tables/host-operations.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
-import { membersOf } from './data-set.ts';
+import { type Group, membersOf } from './data-set.ts';
 import { stop } from './fault-steps.ts';
 import { canRemove, removeMember } from './group-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
+import { openAsStrangers } from './name-steps.ts';
 import { type Cluster, idsOf, type Step, without } from './operated-cluster.ts';
 import { textOf } from './operator.ts';
 import { drop, onAnyHost, setCopies } from './table-steps.ts';
@@ -45,6 +46,9 @@ const addHost: Step = (cluster) => {
     const added = cluster.install([cluster.newId()], contacts);
     operator.note(`add the host ${idsOf(added)}, which knows ${idsOf(contacts)}`);
     await cluster.start(added);
+    // It may run the same program as the other hosts.
+    const [group] = operator.random.sample(cluster.groups, operator.random.below(2));
+    if (group !== undefined) await openAsStrangers(cluster, group, added);
     if (!cluster.hasDirectory) return await updatePeers(cluster);
     // Until it has joined, it depends on its contacts.
     await cluster.awaitReady(added);
@@ -85,19 +89,17 @@ export const removeHost: Step = (cluster) => {
 };
 
 /** Resolves with false if the operator accepts a refusal, because the host can be started again. */
-async function removeFromDirectory(cluster: Cluster, { id, state }: MemberMachine): Promise<boolean> {
+async function removeFromDirectory(cluster: Cluster, machine: MemberMachine): Promise<boolean> {
   const { operator } = cluster;
+  const { id, state, groups } = machine;
   const remove = (allowDataLoss: boolean) =>
     onAnyHost(cluster, (host) => operations.removeHost(host, id, { allowDataLoss }));
-  const stalled = cluster.groups.filter((group) => group.voters.includes(id) && !cluster.serves(group));
+  const stalled = groupsOf(cluster, machine).filter((group) => !cluster.serves(group));
   const fragile = cluster.tables.filter((table) => !cluster.serves(table));
-  const programs = cluster.running.map(({ program }) => program);
 
   const refusal = await operator.attempt(remove(false));
   if (!(refusal instanceof Error)) {
-    // Only an open replica can object.
-    const wasOpen = ({ program }: MemberMachine) => program !== null && programs.includes(program);
-    const group = stalled.find((each) => cluster.runnersOf(each).some(wasOpen));
+    const group = stalled.find(({ name, voters }) => voters.includes(id) && groups.has(name));
     if (group) operator.fail('removal', `${id} was removed, but ${group.label} has no majority without it.`);
     return true;
   }
@@ -111,6 +113,9 @@ async function removeFromDirectory(cluster: Cluster, { id, state }: MemberMachin
 
 async function discardHost(cluster: Cluster, machine: MemberMachine): Promise<void> {
   cluster.discard(machine);
+  // A group ends with the removal of its last host.
+  const hasEnded = ({ name }: Group) => !cluster.members.some(({ groups }) => groups.has(name));
+  if (cluster.hasDirectory) cluster.data = without(cluster.data, ...cluster.groups.filter(hasEnded));
   cluster.isRedundant = false;
   for (const table of cluster.tables) table.isRedundant = false;
   if (!cluster.hasDirectory) await updatePeers(cluster);

@@ -16,7 +16,7 @@ import { type Operator, textOf } from './operator.ts';
 
 export class MemberMachine extends SimulatedMachine {
   setup: Setup = { id: '', peers: {}, joinExisting: false };
-  /** The groups that its program opens. */
+  /** The groups that it must run. */
   readonly groups = new Map<string, GroupSetup>();
   /** It stays `up` during a crash from which its supervisor restarts it. `lost` is for good. */
   state: 'up' | 'down' | 'lost' = 'down';
@@ -103,7 +103,7 @@ export class MemberMachine extends SimulatedMachine {
   }
 
   async #open(environment: Environment, onFailure: (cause: unknown) => void): Promise<MemberProgram> {
-    const { program: kind, lostAfterMs } = this.#operator.plan;
+    const { program: kind, lostAfterMs, listsGroups } = this.#operator.plan;
     // The other modes judge what is reported.
     const onProblem = () => undefined;
     const options = {
@@ -120,7 +120,8 @@ export class MemberMachine extends SimulatedMachine {
         ? await openNodeIn(environment, { ...options, ...stateMachineOption(this.groups.get(SHARED_GROUP)) })
         : await openHostIn(environment, { ...options, ...port, lostAfterMs });
     const program = new MemberProgram(member, this.groups);
-    for (const name of this.groups.keys()) await program.group(name);
+    if (listsGroups) await program.openListed();
+    else for (const name of this.groups.keys()) await program.open(name);
     return program;
   }
 }

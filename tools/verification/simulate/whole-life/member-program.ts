@@ -1,6 +1,7 @@
 /** The application in one process of a member. */
 
-import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import { defined } from '../../../../runtime/base/assert.ts';
+import { type OpenGroupOptions, RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { StateMachine } from '../../../../runtime/raft/state-machine.ts';
 
@@ -10,6 +11,9 @@ export interface GroupSetup {
   readonly joinExisting?: boolean;
   readonly hasStateMachine: boolean;
 }
+
+/** The names of the groups of hosts that have a state machine begin with this. */
+export const MACHINE_PREFIX = 'm';
 
 export class MemberProgram {
   readonly member: RaftHost | RaftNode;
@@ -27,18 +31,34 @@ export class MemberProgram {
     throw new Error('This step needs hosts.');
   }
 
-  /** Opens the group at the first call. */
-  group(name: string): Promise<RaftNode> {
-    const opening = this.#groups.get(name) ?? this.#open(name);
-    this.#groups.set(name, opening);
-    return opening;
+  /** Rejects unless the program has opened the group, at its start or with `open`. */
+  async group(name: string): Promise<RaftNode> {
+    const opening = this.#groups.get(name);
+    if (opening === undefined) throw new Error(`${this.member.id} has not listed and opened ${name}.`);
+    return await opening;
   }
 
-  async #open(name: string): Promise<RaftNode> {
-    const setup = this.#setups.get(name);
-    if (setup === undefined) throw new Error(`${this.member.id} does not run ${name}.`);
-    const { hasStateMachine, ...options } = setup;
-    return await this.host.openGroup(name, { ...options, ...stateMachineOption(setup) });
+  /** Opens the group as the operator has set it up, unless it is open. */
+  open(name: string): Promise<RaftNode> {
+    const { hasStateMachine, ...options } = defined(this.#setups.get(name));
+    return this.#openOnce(name, { ...options, ...stateMachineOption({ hasStateMachine }) });
+  }
+
+  /** Opens what `groupNames` lists. Such a program knows the state machine by the name, and no members. */
+  async openListed(): Promise<void> {
+    for (const name of this.host.groupNames) {
+      const options = stateMachineOption({ hasStateMachine: name.startsWith(MACHINE_PREFIX) });
+      if (this.#setups.has(name)) await this.#openOnce(name, options);
+      // A crash has left this replica, which the operator is about to delete. Its name may be taken.
+      else await this.#openOnce(name, { ...options, onFailure: () => undefined }).catch(() => undefined);
+    }
+  }
+
+  #openOnce(name: string, options: OpenGroupOptions): Promise<RaftNode> {
+    const opening = this.#groups.get(name) ?? this.host.openGroup(name, options);
+    this.#groups.set(name, opening);
+    opening.catch(() => this.#groups.delete(name));
+    return opening;
   }
 }
 

@@ -13,7 +13,12 @@ export interface BackupFile {
   readonly data: readonly DataSet[];
   /** The cluster's `generation` at that time. */
   readonly generation: number;
+  /** They identify the file after a backup has renamed it. */
+  readonly bytes: Buffer;
 }
+
+/** After a fault, it takes this long until all hosts are connected again, and have told each other their news. */
+const RECOVERY_TICKS = 10_000;
 
 export const idsOf = (machines: readonly MemberMachine[]) => machines.map(({ id }) => id);
 
@@ -26,6 +31,8 @@ export class Cluster {
   members: MemberMachine[] = [];
   /** All that the operator has not deleted. */
   data: DataSet[] = [];
+  /** What the operator has deleted. A restore may have brought it back since. */
+  readonly deleted: DataSet[] = [];
   /** Whether the internal groups are known to have three voters or more, none of them removed. */
   isRedundant = false;
   /** Rises with each restore or recovery. */
@@ -73,6 +80,22 @@ export class Cluster {
   /** The operator does not know the voters of the internal groups, so it relies only on one failure. */
   get hasQuorum(): boolean {
     return this.absent.length <= (this.isRedundant ? 1 : 0);
+  }
+
+  /** A new group needs this, because a majority of the hosts must record its name. */
+  get hasMajorityOfHosts(): boolean {
+    return 2 * this.running.length > this.members.length;
+  }
+
+  /** From this tick on, the faults so far explain no delay. */
+  get calmTick(): number {
+    return Math.max(...this.members.map(({ disturbedTick }) => disturbedTick)) + RECOVERY_TICKS;
+  }
+
+  /** Data that was lost with its hosts is not deleted: the operator still needs its backups. */
+  isDeleted({ identity }: DataSet): boolean {
+    const isSame = (set: DataSet) => set.identity === identity;
+    return this.deleted.some(isSame) && !this.data.some(isSame);
   }
 
   /** Whether a majority of the set's replicas is certainly running. */
@@ -143,6 +166,15 @@ export class Cluster {
           if (!host.isReady()) throw new Error('It is not ready.');
         }),
       );
+  }
+
+  async awaitCalm(): Promise<void> {
+    while (this.operator.tick < this.calmTick) await this.operator.sleep(1000);
+  }
+
+  delete(set: DataSet): void {
+    this.data = without(this.data, set);
+    this.deleted.push(set);
   }
 
   discard(machine: MemberMachine): void {

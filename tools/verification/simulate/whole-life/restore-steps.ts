@@ -6,8 +6,8 @@ import { type BackupContents, checkBackup } from '../../../../runtime/node/backu
 import { restoreBackupIn } from '../../../../runtime/node/backup/restore-backup.ts';
 import { saveTablesIn } from '../../../../runtime/node/backup/save-tables.ts';
 import { DATA_DIRECTORY } from '../hosts/simulated-files.ts';
+import { labelsIn, namesAsMissing } from './backup-check.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
-import { labelsIn } from './backup-steps.ts';
 import { checkData } from './data-check.ts';
 import { type DataSet, type Group, newSharedMap } from './data-set.ts';
 import { stop } from './fault-steps.ts';
@@ -18,6 +18,15 @@ import { startRestored } from './restored-start.ts';
 /** Long enough for each replica that runs to catch up, and longer than the clocks differ. */
 const QUIET_TICKS = 8000;
 
+interface Expected {
+  /** What the files must bring back, unless they report it as missing. It may name a set twice. */
+  readonly due: readonly DataSet[];
+  /** The part of `due` that the operator has deleted since the backup. */
+  readonly optional: readonly DataSet[];
+  /** The groups that no file has, although one may have a deleted group of the same name. */
+  readonly unsaved: readonly Group[];
+}
+
 const dataIn = ({ files }: Cluster, paths: readonly string[]) =>
   paths.flatMap((path) => defined(files.get(path)).data);
 
@@ -26,7 +35,7 @@ const restoreLastBackup: Step = (cluster) => {
   if (paths.length === 0) return null;
   return async () => {
     cluster.operator.note(`restore ${paths}`);
-    await restore(cluster, paths, dataIn(cluster, paths));
+    await restore(cluster, paths, { due: dataIn(cluster, paths), optional: [], unsaved: [] });
   };
 };
 
@@ -71,16 +80,23 @@ const recoverFromSurvivors: Step = (cluster) => {
     const contents = await operator.insist('read the files', () => checkBackup(operator.environment, saved));
     const due = cluster.data.flatMap((set) => {
       if (set.kind === 'group' && !survivors.some(({ groups }) => groups.has(set.name)))
-        // No file can know of a group that ran only on lost hosts. If one lists it, it must have the data.
-        return labelsIn(contents).includes(set.label) ? [set] : [];
+        // It ran only on lost hosts, and must be named. If a file lists it, that must have the data.
+        return [{ ...set, keys: labelsIn(contents).includes(set.label) ? set.keys : [] }];
       // A table may lack shards, and only the application can read the log of its state machine.
       const mayBeMissing = set.kind === 'table' || (set.kind === 'group' && set.hasStateMachine);
-      const isMissing = isReportedMissing(contents, set);
+      const isMissing = namesAsMissing(contents, set);
       if (isMissing && !mayBeMissing) operator.fail('restore', `No survivor has saved ${set.label}.`);
       return [{ ...set, keys: !isMissing && current.includes(set) ? set.keys : [] }];
     });
-    const older = dataIn(cluster, backup).map((set) => withoutGivenUpKeys(cluster, set));
-    await restore(cluster, [...saved, ...backup], [...due, ...older]);
+    const isReplaced = ({ label, identity }: DataSet) =>
+      cluster.data.some((set) => set.label === label && set.identity !== identity);
+    const older = dataIn(cluster, backup).flatMap((set) =>
+      isReplaced(set) ? [] : withoutGivenUpKeys(cluster, set),
+    );
+    const available = [...labelsIn(contents), ...older.map(({ label }) => label)];
+    const unsaved = cluster.groups.filter(({ label }) => !available.includes(label));
+    const deleted = older.filter((set) => cluster.isDeleted(set));
+    await restore(cluster, [...saved, ...backup], { due: [...due, ...older], optional: deleted, unsaved });
   };
 };
 
@@ -115,12 +131,7 @@ async function saveOffline(cluster: Cluster, survivors: readonly MemberMachine[]
   return operator.environment.files.list(outputDir).map((name) => join(outputDir, name));
 }
 
-function isReportedMissing({ missing }: BackupContents, { kind, label }: DataSet): boolean {
-  return missing.some((line) => line.endsWith(label) || (kind === 'table' && line === 'the tables'));
-}
-
-/** `due` has what the files must bring back, unless they report it as missing. It may name a set twice. */
-async function restore(cluster: Cluster, paths: readonly string[], due: readonly DataSet[]): Promise<void> {
+async function restore(cluster: Cluster, paths: readonly string[], expected: Expected): Promise<void> {
   const { operator } = cluster;
   const ids = drawIds(cluster);
   for (const machine of cluster.members) cluster.discard(machine);
@@ -131,7 +142,7 @@ async function restore(cluster: Cluster, paths: readonly string[], due: readonly
   operator.note(`  on ${ids}: ${labelsIn(contents).join(', ')}; missing [${contents.missing}]`);
   cluster.generation += 1;
   cluster.restoredFrom = paths;
-  await startRestored(cluster, restoredData(cluster, contents, due));
+  await startRestored(cluster, restoredData(cluster, contents, expected));
 }
 
 /** The same ids, some of them, or none. */
@@ -153,11 +164,19 @@ async function stage({ operator, members }: Cluster, paths: readonly string[]): 
 }
 
 /** The sets that the restore has listed, each with the keys that it must have. */
-function restoredData(cluster: Cluster, contents: BackupContents, due: readonly DataSet[]): DataSet[] {
+function restoredData(
+  cluster: Cluster,
+  contents: BackupContents,
+  { due, optional, unsaved }: Expected,
+): DataSet[] {
   const { operator } = cluster;
   const labels = labelsIn(contents);
-  const omitted = due.find((set) => !labels.includes(set.label) && !isReportedMissing(contents, set));
+  const omitted = without(due, ...optional).find(
+    (set) => !labels.includes(set.label) && !namesAsMissing(contents, set),
+  );
   if (omitted) operator.fail('restore', `The restore lacks ${omitted.label}, and does not say so.`);
+  const mistaken = unsaved.find(({ label }) => labels.includes(label));
+  if (mistaken) operator.fail('restore', `The restore takes a deleted group for ${mistaken.label}.`);
   // A restore always creates the shared group.
   const sharedMap = newSharedMap();
   const expected = cluster.isOfNodes ? labels : without(labels, sharedMap.label);
@@ -166,7 +185,7 @@ function restoredData(cluster: Cluster, contents: BackupContents, due: readonly 
     const copies = [...due, sharedMap].filter((set) => set.label === label);
     const copy = copies.find(({ keys }) => keys.length > 0) ?? copies.at(-1);
     if (copy === undefined) return operator.fail('restore', `The restore brings back ${label}.`);
-    return structuredClone({ ...copy, keys: isReportedMissing(contents, copy) ? [] : copy.keys });
+    return structuredClone({ ...copy, keys: namesAsMissing(contents, copy) ? [] : copy.keys });
   });
 }
 

@@ -3,7 +3,7 @@
 import { checkData } from './data-check.ts';
 import { type DataSet, type Group, newGroup } from './data-set.ts';
 import { loseMember } from './fault-steps.ts';
-import { reconfigure } from './group-steps.ts';
+import { deleteReplica, reconfigure } from './group-steps.ts';
 import { type Cluster, idsOf, without } from './operated-cluster.ts';
 
 /** Without a write or readiness to go by, the first member gets this long to send the data. */
@@ -24,7 +24,10 @@ export async function startRestored(cluster: Cluster, data: readonly DataSet[]):
   const { random } = operator;
   const ids = idsOf(members).sort();
   const placements = data.flatMap((set) => (set.kind === 'group' ? [placementOf(cluster, set, ids)] : []));
-  const needed = placements.flatMap(({ voters, isUndecided }) => (isUndecided ? voters : voters.slice(0, 1)));
+  const needed = placements.flatMap(({ voters, isUndecided }) => {
+    if (!isUndecided) return voters.slice(0, 1);
+    return operator.plan.listsGroups ? ids : voters;
+  });
   const late =
     ids.length >= 3 && random.chance(0.5) ? random.sample(without(ids.slice(1), ...needed), 1) : [];
   if (late.length > 0) operator.note(`  ${late} starts late`);
@@ -60,24 +63,24 @@ function placementOf(cluster: Cluster, group: Group, ids: readonly string[]): Pl
   return { group, voters: remaining.length > 0 ? remaining : ids.slice(0, 1), isUndecided: true };
 }
 
-/** The operator gives an undecided group as many voters as it had. */
+/** The operator gives an undecided group as many voters as it had. Programs that list it all become voters. */
 function addGroup(cluster: Cluster, placement: Placement, candidates: readonly string[]): void {
   const { group: old, voters, learners = [], isUndecided } = placement;
-  const addedCount = isUndecided ? old.voters.length - voters.length : 0;
+  const voterCount = cluster.operator.plan.listsGroups ? candidates.length : old.voters.length;
+  const addedCount = isUndecided ? voterCount - voters.length : 0;
   const added = cluster.operator.random.sample(without(candidates, ...voters), addedCount);
   const group = newGroup(old.name, [...voters, ...added], old.hasStateMachine);
   cluster.operator.note(`  ${group.label} has the voters [${group.voters}] and the learners [${learners}]`);
-  cluster.addGroup({ ...group, keys: old.keys, learners: [...learners] });
+  cluster.addGroup({ ...group, identity: old.identity, keys: old.keys, learners: [...learners] });
 }
 
 /** Waits until the chosen hosts vote, and removes the other members that the restore has given the group. */
 async function removeOthers(cluster: Cluster, group: Group): Promise<void> {
-  const others = without(idsOf(cluster.members), ...group.voters);
-  if (!cluster.serves(group)) {
-    group.formerHosts.push(...others);
-    return;
+  const others = cluster.members.filter(({ id }) => !group.voters.includes(id));
+  if (cluster.serves(group)) {
+    for (const id of idsOf(cluster.runnersOf(group)))
+      await reconfigure(cluster, group, { kind: 'promote', id });
+    for (const id of idsOf(others)) await reconfigure(cluster, group, { kind: 'remove', id });
   }
-  for (const id of idsOf(cluster.runnersOf(group)))
-    await reconfigure(cluster, group, { kind: 'promote', id });
-  for (const id of others) await reconfigure(cluster, group, { kind: 'remove', id });
+  for (const machine of others) await deleteReplica(cluster, machine, group);
 }

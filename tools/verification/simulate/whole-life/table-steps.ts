@@ -3,13 +3,15 @@
 import { join } from 'node:path';
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { backUpTable } from '../../../../runtime/node/backup/back-up-table.ts';
+import { checkBackup } from '../../../../runtime/node/backup/backup-contents.ts';
 import { restoreTable } from '../../../../runtime/node/backup/restore-table.ts';
 import { dropTable } from '../../../../runtime/tables/drop-table.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
+import { BackupLoad } from './backup-load.ts';
 import { backUpCluster } from './backup-steps.ts';
 import { newTable, type TableData } from './data-set.ts';
-import { type Cluster, idsOf, type Step, without } from './operated-cluster.ts';
+import { type Cluster, idsOf, type Step } from './operated-cluster.ts';
 import { textOf } from './operator.ts';
 
 const MAX_TABLES = 2;
@@ -63,7 +65,7 @@ export async function drop(cluster: Cluster, table: TableData): Promise<void> {
     `drop ${table.name}`,
     onAnyHost(cluster, (host) => dropTable(host, table.name)),
   );
-  cluster.data = without(cluster.data, table);
+  cluster.delete(table);
 }
 
 export async function setCopies(cluster: Cluster, table: TableData, copies: number): Promise<void> {
@@ -88,9 +90,18 @@ const migrate = withTable(async (cluster, table) => {
 
 const backUpOneTable = withTable(async (cluster, table) => {
   const path = join(BACKUP_FOLDER, cluster.newName('table-'));
-  const file = { data: [structuredClone(table)], generation: cluster.generation };
-  await change(cluster, table, `back up ${table.name} to ${path}`, (each) => backUpTable(each, path));
-  cluster.files.set(path, file);
+  const { environment, random } = cluster.operator;
+  if (random.chance(0.3)) await cluster.awaitCalm();
+  const data = [structuredClone(table)];
+  const load = new BackupLoad(cluster);
+  const what = `back up ${table.name} to ${path}`;
+  await load.during(
+    [table],
+    change(cluster, table, what, (each) => backUpTable(each, path)),
+  );
+  const bytes = environment.files.readAll(path);
+  await load.checkFile(bytes, (await checkBackup(environment, [path])).warnings);
+  cluster.files.set(path, { data, generation: cluster.generation, bytes });
 });
 
 /** From a file of its own, or from one that the backup job may replace meanwhile. */

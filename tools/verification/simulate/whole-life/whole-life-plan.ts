@@ -15,6 +15,8 @@ export interface WholeLifePlan {
   readonly lostAfterMs: number;
   /** The chance that a member crashes and restarts in the middle of a step. */
   readonly crashChance: number;
+  /** Whether programs open at each start what `groupNames` lists, instead of what they were set up with. */
+  readonly listsGroups: boolean;
 }
 
 /** Enough for an address to stay unused for a long time after its member has left. */
@@ -24,6 +26,7 @@ const TICKS_PER_STEP = 1000;
 /** The fields that replace those of a usual plan. */
 export function drawWholeLife(plan: BasicPlan & { readonly ticks: number }) {
   const random = new SeededRandom(plan.seed, 'whole life');
+  const program = random.pick(['nodes', 'groups', 'maps', 'maps', 'tables', 'tables'] as const);
   return {
     hosts: Array.from({ length: MACHINE_COUNT }, (_, number) => `machine ${number}`),
     schedule: [],
@@ -31,11 +34,12 @@ export function drawWholeLife(plan: BasicPlan & { readonly ticks: number }) {
     faultRates: { ...plan.faultRates, drop: 0, mostWriteTicks: 3, mostDelayTicks: random.pick([1, 5, 9]) },
     bytesPerTick: 125_000,
     wholeLife: {
-      program: random.pick(['nodes', 'groups', 'maps', 'maps', 'tables', 'tables'] as const),
+      program,
       founderCount: random.pick([1, 2, 3, 3, 3, 3, 4, 5]),
       stepCount: Math.ceil(plan.ticks / TICKS_PER_STEP),
       lostAfterMs: random.pick([8000, 300_000, 300_000]),
       crashChance: random.pick([0, 0.1, 0.3]),
+      listsGroups: program !== 'nodes' && random.chance(0.3),
     } satisfies WholeLifePlan,
   };
 }

@@ -3,11 +3,12 @@
 import { allBranches } from '../../../lib/chart/all-branches.ts';
 import type { HostsPlan } from '../hosts/hosts-plan.ts';
 import type { World } from '../world.ts';
-import { backUpCluster } from './backup-steps.ts';
+import { backUpCluster, backupSteps, keptFileSteps } from './backup-steps.ts';
 import { checkData } from './data-check.ts';
 import { crashSoon, faultSteps, startMembers } from './fault-steps.ts';
 import { createGroup, groupSteps, membershipSteps } from './group-steps.ts';
 import { hostSteps, removeHost, settle } from './host-steps.ts';
+import { nameSteps } from './name-steps.ts';
 import { Cluster, type Step } from './operated-cluster.ts';
 import { Operator } from './operator.ts';
 import { restoreSteps } from './restore-steps.ts';
@@ -68,8 +69,8 @@ export class WholeLifeRun {
   /** Each seed omits some steps, so that long sequences of the others become likely. */
   #drawSteps(): readonly Step[] {
     const { random, plan } = this.#operator;
-    const onNodes = [...faultSteps, ...restoreSteps, ...membershipSteps];
-    const onHosts = [...onNodes, ...hostSteps, ...groupSteps];
+    const onNodes = [...faultSteps, ...backupSteps, ...restoreSteps, ...membershipSteps];
+    const onHosts = [...onNodes, ...hostSteps, ...groupSteps, ...nameSteps, ...keptFileSteps];
     const { always, optional } = {
       nodes: { always: [], optional: onNodes },
       groups: { always: [createGroup], optional: onHosts },

@@ -29,7 +29,7 @@ const belongsTo = (file: string, path: string) => file === path || file.startsWi
 const filesAt = ({ files }: Cluster, path: string) => [...files].filter(([file]) => belongsTo(file, path));
 
 /** What the files of this path have, and the operator has not deleted. Some file must keep each of these. */
-export function lastCopiesIn(cluster: Cluster, path: string): DataSet[] {
+function lastCopiesIn(cluster: Cluster, path: string): DataSet[] {
   return filesAt(cluster, path).flatMap(([, { data }]) => data.filter((set) => !cluster.isDeleted(set)));
 }
 

@@ -3,10 +3,12 @@
 import { join } from 'node:path';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import type { BackupContents } from '../../../../runtime/node/backup/backup-contents.ts';
-import { checkFiles, labelsIn, lastCopiesIn, namesAsMissing } from './backup-check.ts';
+import { checkFiles, labelsIn, namesAsMissing } from './backup-check.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
 import { BackupLoad } from './backup-load.ts';
 import { checkData } from './data-check.ts';
+import { type Group, membersOf } from './data-set.ts';
+import { stop } from './fault-steps.ts';
 import { foundGroup, removeGroup } from './group-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
 import type { Cluster, Step } from './operated-cluster.ts';
@@ -47,7 +49,7 @@ const crashDuringBackup: Step = (cluster) => {
   return async () => {
     const machine = random.pick(running);
     operator.note(`back up on ${machine.id}, which crashes`);
-    const backup = operator.attempt(() => backUpTo(cluster, machine, NIGHTLY, true), 600_000);
+    const backup = tryBackup(cluster, machine);
     await operator.sleep(random.below(random.pick([100, 500])));
     machine.state = 'down';
     machine.hasPower = random.chance(0.5);
@@ -58,22 +60,32 @@ const crashDuringBackup: Step = (cluster) => {
   };
 };
 
-/** The nightly path has lost sight of some data. Then each night has a group that is gone the next day. */
-const passNights: Step = (cluster) => {
-  const { operator, running, files } = cluster;
-  const isInNightly = (identity: string) => files.get(NIGHTLY)?.data.some((set) => set.identity === identity);
-  const isOnlyKept = lastCopiesIn(cluster, NIGHTLY).some(({ identity }) => !isInNightly(identity));
-  if (!isOnlyKept || !cluster.hasMajorityOfHosts) return null;
+/** A group is backed up, and then all its hosts are down for one night or for several. */
+const backUpWithoutHosts: Step = (cluster) => {
+  const { operator, members } = cluster;
+  const isOnMinority = (group: Group) =>
+    cluster.serves(group) && 2 * membersOf(group).length < members.length;
+  const group = operator.random.pick(cluster.groups.filter(isOnMinority));
+  if (group === undefined || cluster.absent.length > 0) return null;
   return async () => {
-    const machine = operator.random.pick(running);
-    operator.note(`${NIGHT_COUNT} nights pass on ${machine.id}`);
-    for (let night = 0; night < NIGHT_COUNT; night += 1) {
-      const group = await foundGroup(cluster, cluster.newName('g'), [machine]);
-      await operator.attempt(() => backUpTo(cluster, machine, NIGHTLY, true), 600_000);
-      await removeGroup(cluster, group);
+    const hosts = cluster.runnersOf(group);
+    operator.note(`back up ${group.name}, and stop its hosts`);
+    await tryBackup(cluster, operator.random.pick(hosts));
+    for (const host of hosts) await stop(cluster, host);
+    const machine = operator.random.pick(cluster.running);
+    // Each night has a group that is gone the next day, so that each file has something that the next lacks.
+    for (let night = operator.random.pick([1, NIGHT_COUNT]); night > 0; night -= 1) {
+      const passing = await foundGroup(cluster, cluster.newName('g'), [machine]);
+      await tryBackup(cluster, machine);
+      await removeGroup(cluster, passing);
     }
+    await cluster.start(hosts);
   };
 };
+
+/** A backup that may fail or lack groups. Its file is checked all the same. */
+const tryBackup = (cluster: Cluster, machine: MemberMachine) =>
+  cluster.operator.attempt(() => backUpTo(cluster, machine, NIGHTLY, true), 600_000);
 
 /** Uses a member that has everything, or else follows "Back up several hosts". Rejects if it lacks data. */
 async function runJob(cluster: Cluster): Promise<void> {
@@ -106,9 +118,11 @@ async function backUpTo(cluster: Cluster, machine: MemberMachine, path: string, 
   const data = structuredClone(cluster.data);
   const load = new BackupLoad(cluster);
   const jobs = [runBackup(cluster, machine, path, allowMissing)];
-  if (random.chance(0.2)) {
+  if (random.chance(0.3)) {
     const rival = random.pick(cluster.running);
-    jobs.push(operator.sleep(random.below(30)).then(() => runBackup(cluster, rival, path, true)));
+    jobs.push(
+      operator.sleep(random.below(random.pick([2, 30]))).then(() => runBackup(cluster, rival, path, true)),
+    );
   }
   const outcomes = await load.during(cluster.data, Promise.all(jobs));
   const results = outcomes.flatMap((each) => (each instanceof Error ? [] : each));
@@ -161,5 +175,4 @@ function moveAwayIfForeign(cluster: Cluster, machine: MemberMachine, path: strin
   if (cluster.lastBackup.includes(path)) cluster.lastBackup = [];
 }
 
-export const backupSteps = [backUpCalmCluster, crashDuringBackup];
-export const keptFileSteps = [passNights];
+export const backupSteps = [backUpCalmCluster, backUpWithoutHosts, crashDuringBackup];

@@ -88,6 +88,21 @@ export const removeHost: Step = (cluster) => {
   };
 };
 
+/** The operator stops the only host of a group, and takes it for dead. No other host has the group open. */
+const removeOnlyHost: Step = (cluster) => {
+  const isAlone = (group: Group) => membersOf(group).length === 1;
+  const machine = cluster.operator.random.pick(
+    cluster.groups.filter(isAlone).flatMap((group) => cluster.runnersOf(group)),
+  );
+  const settleFirst = settle(cluster);
+  if (machine === undefined || settleFirst === null || cluster.members.length < 3) return null;
+  return async () => {
+    await settleFirst();
+    await stop(cluster, machine);
+    await removeHost(cluster)?.();
+  };
+};
+
 /** Resolves with false if the operator accepts a refusal, because the host can be started again. */
 async function removeFromDirectory(cluster: Cluster, machine: MemberMachine): Promise<boolean> {
   const { operator } = cluster;
@@ -132,4 +147,4 @@ async function updatePeers(cluster: Cluster): Promise<void> {
   }
 }
 
-export const hostSteps = [settle, addHost, retireHost, removeHost];
+export const hostSteps = [settle, addHost, retireHost, removeHost, removeOnlyHost];

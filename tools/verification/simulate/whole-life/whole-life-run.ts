@@ -3,7 +3,7 @@
 import { allBranches } from '../../../lib/chart/all-branches.ts';
 import type { HostsPlan } from '../hosts/hosts-plan.ts';
 import type { World } from '../world.ts';
-import { backUpCluster, backupSteps, keptFileSteps } from './backup-steps.ts';
+import { backUpCluster, backupSteps } from './backup-steps.ts';
 import { checkData } from './data-check.ts';
 import { crashSoon, faultSteps, startMembers } from './fault-steps.ts';
 import { createGroup, groupSteps, membershipSteps } from './group-steps.ts';
@@ -70,7 +70,7 @@ export class WholeLifeRun {
   #drawSteps(): readonly Step[] {
     const { random, plan } = this.#operator;
     const onNodes = [...faultSteps, ...backupSteps, ...restoreSteps, ...membershipSteps];
-    const onHosts = [...onNodes, ...hostSteps, ...groupSteps, ...nameSteps, ...keptFileSteps];
+    const onHosts = [...onNodes, ...hostSteps, ...groupSteps, ...nameSteps];
     const { always, optional } = {
       nodes: { always: [], optional: onNodes },
       groups: { always: [createGroup], optional: onHosts },

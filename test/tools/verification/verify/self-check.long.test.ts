@@ -55,7 +55,12 @@ describe('the search soon finds', () => {
   /** Each violates several properties, and the seed decides which of them a search meets first. */
   it.each([
     ['answer', 'rules/clients.ts', 'next.token += share;', 'next.token += 1;'],
-    ['model', 'rules/leases.ts', 'yieldsToOperator !== true', 'yieldsToOperator === false'],
+    [
+      'model',
+      'rules/leases.ts',
+      'leaseLimits.yieldsToOperator !== true',
+      'leaseLimits.yieldsToOperator === false',
+    ],
   ])('%s among others, after an edit of %s', async (id, file, from, to) => {
     const bug = { id, name: id, why: '', path: `spec/${file}`, from, to };
     const search = await planter.plant(plantedBug(bug));

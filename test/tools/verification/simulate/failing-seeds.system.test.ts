@@ -34,3 +34,7 @@ it('restored actors finish, also those whose step an overloaded leader has refus
 it('a client does not follow a drill on the machines of former members', async () => {
   expect((await runFlags('--histories --seed 140083')).failure).toBeNull();
 });
+
+it('a server that is forced recognizes a rival that opens its port between two probes', async () => {
+  expect((await runFlags('--histories --seed 77')).failure).toBeNull();
+});

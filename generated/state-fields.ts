@@ -99,7 +99,10 @@ const CampaignBar: FieldType = {
   kind: 'record',
   name: 'CampaignBar',
   fields: {
-    reason: { kind: 'choice', values: ['awaitsFounders', 'lacksEntries', 'listensForPeers', 'metCluster'] },
+    reason: {
+      kind: 'choice',
+      values: ['awaitsFounders', 'awaitsHosts', 'lacksEntries', 'listensForPeers', 'metCluster'],
+    },
     peers: { kind: 'list', item: { kind: 'string', name: 'NodeId' } },
   },
 };

@@ -7,7 +7,11 @@ export interface HostStorage {
   groupNames(): readonly string[];
   /** The voters with which the group was first opened on this host. Undefined if it has no data. */
   initialVotersOf(name: string): readonly string[] | undefined;
-  wasRemoved?(name: string): boolean;
+  /** Whether the group has neither a term nor an entry here, so that it has never voted. */
+  isBlank(name: string): boolean;
+  wasRemoved(name: string): boolean;
+  /** Lets a group that was removed while it was blank be opened again, until the host is closed. */
+  allowReuse(name: string): void;
   /**
    * Returns the storage of a group. `Storage.open` persists `name` and `initialVoters` if the group is new,
    * and rejects with InvalidOptionsError if the group was removed. `Storage.close` calls `onClosed` when it

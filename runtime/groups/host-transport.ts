@@ -115,6 +115,15 @@ export class HostTransport {
     return this.#link.isReachable(host);
   }
 
+  get connected(): readonly NodeId[] {
+    return [...this.#reachable];
+  }
+
+  /** Sends what is waiting for the end of this turn. */
+  flushNow(): void {
+    this.#link.flush();
+  }
+
   /** The hosts that are connected to this one, or share an open group with it. */
   get neighbours(): readonly NodeId[] {
     const members = [...this.#groups.values()].flatMap(({ members }) => members.map(({ id }) => id));

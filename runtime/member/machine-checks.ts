@@ -2,6 +2,7 @@
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../base/errors.ts';
+import { absentMachine } from '../raft/absent-machine.ts';
 import {
   decodeCommand,
   encodeSessionResponse as encodeSessionAnswer,
@@ -14,6 +15,27 @@ import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodeResult } from '../store/result-encoding.ts';
 import { isSame } from './maps/map-values.ts';
 import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
+
+/** These strings are stored. */
+export const NO_MACHINE = 'no state machine';
+const PLAIN = 'a plain state machine';
+
+export function kindOfMachine(machine: StateMachine | undefined): string {
+  if (machine === undefined || machine === absentMachine) return NO_MACHINE;
+  const sessions = sessionsOf(machine);
+  if (sessions === undefined) return PLAIN;
+  return `${kindOfMachine(sessions.machine)} in a SessionMachine with maxSessions ${sessions.maxSessions}`;
+}
+
+/** Whether another kind of state machine could misread what this disk has. */
+export function hasDataOfMachine({ snapshot, log }: DiskImage): boolean {
+  return snapshot !== null || log.some((entry) => machineCommandOf(entry) !== null);
+}
+
+/** Whether this kind of state machine has no sessions, although the log seems to be written for them. */
+export function mayBeOfSessions(kind: string, image: DiskImage): boolean {
+  return [NO_MACHINE, PLAIN].includes(kind) && isLogOfSessions(image);
+}
 
 /** Returns a warning for each optional feature that the state machine implements only in part. */
 export function missingHalves(machine: StateMachine, machineVersion: number): readonly string[] {

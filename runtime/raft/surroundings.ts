@@ -32,6 +32,10 @@ export interface Surroundings {
   readonly admission?: ServerAdmission | undefined;
   readonly restore?: (() => Pick<ServerState, 'plannedVoters' | 'awaitsOtherGroups'>) | undefined;
   readonly promises?: PromiseRecord | undefined;
+  /** Throws if the server must not start from what its storage has. */
+  readonly checkImage?: ((image: DiskImage) => void) | undefined;
+  /** While this is true, commands stay in the server's queue, except urgent ones. See `resumeCommands`. */
+  readonly isPaused?: (() => boolean) | undefined;
 }
 
 /** The events that bring the chart up to date. */

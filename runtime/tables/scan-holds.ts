@@ -12,16 +12,19 @@ import type { ByteString } from '../store/byte-string.ts';
 import type { KeyValue } from '../store/results.ts';
 
 const HOLDS = 'scan/';
+const BACKUP_HOLDS = `${HOLDS}backup/`;
 /** A hold expires if its key is not rewritten for this long, because its host may have crashed. */
 export const HOLD_TIMEOUT_MS = 5 * 60_000;
-/** Holds expire if the history exceeds both this size and that of the live data. */
+/** The holds of scans expire if the history exceeds both this size and that of the live data. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024;
-/** While memory is tight, they expire at this share of the live data: twice the usual history. */
+/** While memory is tight, all holds expire at this share of the live data: twice the usual history. */
 const TIGHT_SHARE = 1 / 8;
 
+export type Holder = 'scan' | 'backup';
+
 /** `name` must be unique in the shard. */
-export function holdKey(name: string): ByteString {
-  return (HOLDS + name) as ByteString;
+export function holdKey(name: string, holder: Holder = 'scan'): ByteString {
+  return ((holder === 'backup' ? BACKUP_HOLDS : HOLDS) + name) as ByteString;
 }
 
 /** The holds in a local replica. */
@@ -59,10 +62,11 @@ export class ScanHolds {
     return holds;
   }
 
-  #isExpired({ modRevision }: KeyValue): boolean {
+  #isExpired({ key, modRevision }: KeyValue): boolean {
     const { bytes, liveBytes } = this.#store;
-    const maxBytes = this.isTight ? liveBytes * TIGHT_SHARE : Math.max(MAX_HELD_BYTES, liveBytes);
-    if (bytes - liveBytes > maxBytes) return true;
+    // A backup cannot go on at a later revision, and hurries to copy a shard that grows.
+    const usualBytes = key.startsWith(BACKUP_HOLDS) ? bytes : Math.max(MAX_HELD_BYTES, liveBytes);
+    if (bytes - liveBytes > (this.isTight ? liveBytes * TIGHT_SHARE : usualBytes)) return true;
     return this.#clock.nowMs() - (this.#seenAtMs.get(modRevision) ?? 0) > HOLD_TIMEOUT_MS;
   }
 }

@@ -1,24 +1,21 @@
 /** Backs up a table while clients use it. */
 
-import {
-  NoLeaderError,
-  NotLeaderError,
-  OutcomeUnknownError,
-  QueueFullError,
-  RequestTimeoutError,
-} from '../../base/errors.ts';
+import { RequestTimeoutError } from '../../base/errors.ts';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { kindOf } from '../../base/value-kinds.ts';
-import type { Clock } from '../../raft/clock/clock.ts';
 import { validateSignal } from '../../raft/leadership/job-arguments.ts';
-import type { ByteString } from '../../store/byte-string.ts';
 import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
+import type { ShardRange } from '../../tables/table-record.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
 import { environmentOf } from '../system/system-environment.ts';
-import { type BackupWriter, headerOf, writeBackup } from './backup-file.ts';
+import { NO_CUT } from './backup-contents.ts';
+import { BackupWriter, headerOf, type Row, replaceBackup } from './backup-file.ts';
+import { Cut } from './cut.ts';
+import type { HeldShard } from './held-shards.ts';
 import { markOfTable } from './lineage.ts';
+import { MAX_ATTEMPTS } from './retries.ts';
 import { markOfTables } from './take-mark.ts';
 
 export interface BackUpTableProgress {
@@ -39,24 +36,16 @@ export interface BackUpTableOptions {
 
 const backUpTableOptions: TypesOf<BackUpTableOptions> = { signal: 'any', onProgress: 'function' };
 
-/** How often a backup reads one shard, or a restore sends one write, before it gives up. */
-export const MAX_ATTEMPTS = 5;
-/** The pause after the first failure. It grows with each further one, to outlast an election. */
-export const RETRY_MS = 500;
-
-export const pause = (clock: Clock, ms: number) =>
-  new Promise<void>((resolve) => clock.startTimer(ms, resolve));
-
-/** Whether a request may succeed if it is repeated, for example after an election. */
-export function isTransient(cause: unknown): boolean {
-  const kinds = [NoLeaderError, NotLeaderError, OutcomeUnknownError, QueueFullError, RequestTimeoutError];
-  return kinds.some((kind) => cause instanceof kind);
+export interface BackUpTableResult {
+  readonly keys: number;
+  /** Empty unless the shards could not be taken at one moment. */
+  readonly warnings: readonly string[];
 }
 
 /**
- * Writes the table's options and entries to `file`, which is complete or unchanged afterwards. Each shard is
- * read at one revision, but different shards at different times. The backup has every write that was
- * acknowledged before this call.
+ * Writes the table's options and entries to `file`, which is complete or unchanged afterwards. All shards are
+ * taken at one moment, so the backup has every write that was acknowledged before this call, and before any
+ * write that it has.
  *
  * Rejects with BackupFileError if the file cannot be written, and with the errors of `entries`. See
  * docs/library/table-data.md.
@@ -65,89 +54,79 @@ export async function backUpTable<Value>(
   table: Table<Value>,
   file: string,
   options: BackUpTableOptions = {},
-): Promise<{ readonly keys: number }> {
+): Promise<BackUpTableResult> {
   validateOptions('backUpTable', options, backUpTableOptions);
   validateSignal('backUpTable', options.signal);
   if (!(table instanceof Table))
     throw invalidArgument(`Cannot back up ${kindOf(table)}. Pass the result of await openTable().`);
   if (typeof file !== 'string' || file === '')
     throw invalidArgument(`Cannot write a backup to ${formatValue(file)}. Pass the path of a file.`);
-  const { access, name } = table;
-  const environment = environmentOf(table.host);
-  const mark = await markOfTables(await HostTables.of(table.host), environment.clock.unixMs());
+  const { access, name, host } = table;
+  const environment = environmentOf(host);
+  const mark = await markOfTables(await HostTables.of(host), environment.clock.unixMs());
   const header = headerOf(name, access.record());
   const { history } = markOfTable(header, mark);
+  const write = async (writer: BackupWriter, cut: Cut) => {
+    await writer.begin({ ...header, directory: { ...mark, history }, isCut: cut.isConsistent });
+    const { keys, isLate } = await copyTable(access, cut, writer, options);
+    await writer.end();
+    return { keys, warnings: cut.isConsistent && !isLate ? [] : [NO_CUT] };
+  };
+  const list = async () => ({ tables: [access] });
   // No file is ever kept: only one of this very table is replaced, and the new one has all key ranges.
-  const { result } = await writeBackup(
-    environment,
-    file,
-    { ...header, directory: { ...mark, history } },
-    (writer) => new Backup(access, writer, environment.clock, options).run(),
+  const { result } = await replaceBackup(environment, file, (sink) =>
+    Cut.using(host, options.signal, list, (cut) => write(new BackupWriter(sink), cut)),
   );
   return result;
 }
 
-/** Writes the sections of the table. */
-export function copyTable(table: TableAccess, writer: BackupWriter, clock: Clock) {
-  return new Backup(table, writer, clock, {}).run();
-}
-
-class Backup {
-  readonly #table: TableAccess;
-  readonly #writer: BackupWriter;
-  readonly #clock: Clock;
-  readonly #options: BackUpTableOptions;
+/** Writes the sections of the table. `isLate` is true if a shard had lost the revision of the cut. */
+export async function copyTable(
+  table: TableAccess,
+  cut: Cut,
+  writer: BackupWriter,
+  { signal, onProgress }: BackUpTableOptions,
+) {
+  const shards = cut.shards.of(table);
   /** The totals of the complete sections. */
-  #done = { keys: 0, bytes: 0 };
-  /** The first shard key that is not in a complete section. Null at the end. */
-  #next: ByteString | null = '' as ByteString;
+  let done = { keys: 0, bytes: 0 };
+  let parts = 0;
+  let isLate = false;
 
-  constructor(table: TableAccess, writer: BackupWriter, clock: Clock, options: BackUpTableOptions) {
-    this.#table = table;
-    this.#writer = writer;
-    this.#clock = clock;
-    this.#options = options;
-  }
-
-  async run(): Promise<{ readonly keys: number }> {
-    for (let failures = 0; this.#next !== null; ) {
-      try {
-        await this.#copyShard(this.#next);
-        failures = 0;
-      } catch (cause) {
-        failures += 1;
-        if (failures === MAX_ATTEMPTS || !isTransient(cause)) throw cause;
-        // Rows of two revisions could contain half of a `changeAll`, so the shard is read from its start.
-        this.#writer.discardSection();
-        await pause(this.#clock, failures * RETRY_MS);
-      }
-    }
-    return { keys: this.#done.keys };
-  }
-
-  async #copyShard(start: ByteString): Promise<void> {
-    const { signal, onProgress } = this.#options;
-    signal?.throwIfAborted();
-    const scan = await ShardScan.open(this.#table, { start, end: null });
-    let { keys, bytes } = this.#done;
-    for await (const rows of scan.pages()) {
-      bytes += await this.#writer.addRows(rows);
+  /** Resolves with false if the revision was lost. Rows of two revisions could have half of a `changeAll`. */
+  const copySection = async (start: ShardRange['start'], scan: ShardScan, pages: Pages, late = {}) => {
+    let { keys, bytes } = done;
+    for await (const rows of pages) {
+      bytes += await writer.addRows(rows);
       keys += rows.length;
-      onProgress?.({ keys, bytes, ...this.#countShards(scan.position) });
+      onProgress?.({ keys, bytes, parts: parts + (scan.isComplete ? 1 : 0), totalParts: shards.length });
       signal?.throwIfAborted();
     }
-    if (!scan.isComplete) throw revisionLost();
-    await this.#writer.endSection({ start, end: scan.position, ...scan.source, term: 0, index: 0 });
-    this.#done = { keys, bytes };
-    this.#next = scan.position;
-  }
+    if (!scan.isComplete) writer.discardSection();
+    else await writer.endSection({ start, end: scan.end, ...scan.source, term: 0, index: 0, ...late });
+    if (scan.isComplete) done = { keys, bytes };
+    return scan.isComplete;
+  };
 
-  #countShards(position: ByteString | null): Pick<BackUpTableProgress, 'parts' | 'totalParts'> {
-    const { parts } = this.#table.record();
-    const current = position === null ? parts.length : parts.findLastIndex(({ start }) => start <= position);
-    return { parts: current, totalParts: parts.length };
+  /** The key range may belong to several shards by now. */
+  const copyLate = async ({ start: first, scan: { end } }: HeldShard) => {
+    isLate = true;
+    for (let [start, losses]: [typeof end, number] = [first, 0]; start !== null && start !== end; ) {
+      const scan = await ShardScan.open(table, { start, end });
+      if (await copySection(start, scan, scan.pages(), { isLate })) start = scan.end;
+      else if (++losses === MAX_ATTEMPTS) throw revisionLost();
+    }
+  };
+
+  for (const shard of shards) {
+    signal?.throwIfAborted();
+    if (!(await copySection(shard.start, shard.scan, shard.pages()))) await copyLate(shard);
+    parts += 1;
   }
+  return { keys: done.keys, isLate };
 }
+
+type Pages = AsyncIterable<readonly Row[]>;
 
 function revisionLost(): RequestTimeoutError {
   return new RequestTimeoutError(

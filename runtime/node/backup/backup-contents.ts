@@ -49,6 +49,23 @@ export interface Backup extends BackupContents {
   readonly digest: string;
 }
 
+const BEING_RESTORED = ', which was being restored';
+
+export const NO_CUT =
+  'The groups and shards in this backup are not from one moment, so it may have a write and lack an earlier ' +
+  'one. That happens while a host runs the previous release, or is overloaded or short of memory.';
+
+/** What a new backup says if it lacks a group; null if it lacks none. */
+export function lackedGroupsText(file: string, { missing }: BackupContents): string | null {
+  const lacked = missing.filter((item) => !item.endsWith(BEING_RESTORED));
+  if (lacked.length === 0) return null;
+  return (
+    `The backup ${file} was written, but lacks ${lacked.join(', ')}. Start the hosts that are down, and use one ` +
+    'on which all groups are open and have a leader. Or set allowMissing (--allow-missing), and back up the ' +
+    "other hosts too. If a group's hosts are gone for good, call removeGroup with allowDataLoss: true."
+  );
+}
+
 export const contentsOf = ({ createdMs, history, items, missing, warnings }: Backup): BackupContents => ({
   createdMs,
   history,
@@ -119,6 +136,7 @@ export async function readBackup(
   const restoring = new Set(
     manifests.flatMap(({ restoring = [] }) => restoring).filter((name) => !names.has(name)),
   );
+  const unknown = new Set(manifests.flatMap((manifest) => manifest.unknown ?? []));
   const directories = firstHeaders(stored).flatMap(({ header }) => markOf(header) ?? []);
   const description = stored.map(({ header, bytes }) => JSON.stringify([header, bytes])).sort();
   return {
@@ -131,10 +149,21 @@ export async function readBackup(
     createdMs: first === undefined ? null : Math.min(...manifests.map(({ createdMs }) => createdMs)),
     items: [...groups.values(), ...tables].map(({ header, bytes }) => ({ item: labelOf(header), bytes })),
     lacking,
-    missing: [...lacking, ...[...restoring].map((name) => `${labelOf({ name })}, which was being restored`)],
-    warnings: warningsOf(stored, [...groups.values()], tables),
+    missing: [...lacking, ...[...restoring].map((name) => labelOf({ name }) + BEING_RESTORED), ...unknown],
+    warnings: [...warningsOf(stored, [...groups.values()], tables), ...(isTorn(stored) ? [NO_CUT] : [])],
     digest: createHash('sha256').update(description.join()).digest('hex'),
   };
+}
+
+/** Whether a backup of a running cluster has several groups or shards, which are no consistent cut. */
+function isTorn(stored: readonly StoredItem[]): boolean {
+  return firstHeaders(stored).some(({ header, file }) => {
+    const items = stored.filter((item) => item.file === file);
+    const sections = items.flatMap((item) => item.sections);
+    const count = sections.length + items.filter((item) => 'group' in item.header).length;
+    const isCut = 'isCut' in header && header.isCut === true && !sections.some(({ isLate }) => isLate);
+    return count > 1 && !isCut && !isSaved(header);
+  });
 }
 
 /** No host knows all groups, so the saved files cannot name one that only lost hosts had. */

@@ -20,6 +20,8 @@ export interface BackupHeader extends Pick<TableRecord, 'splitBy' | 'keepTogethe
   readonly shards?: readonly number[];
   /** Only in the first header of a file. Earlier releases omit it. */
   readonly directory?: Mark;
+  /** Only in the first header of a file: see the manifest. */
+  readonly isCut?: boolean;
 }
 
 /** The header of a file with the shards of all tables, from a host that has lost its directory. */
@@ -38,6 +40,10 @@ export interface Manifest {
   readonly missing: readonly ItemName[];
   /** The tables that it leaves out because they are being restored. Earlier releases omit this. */
   readonly restoring?: readonly string[];
+  /** Describes groups that it may lack, and cannot name. Earlier releases omit this. */
+  readonly unknown?: readonly string[];
+  /** True if the groups and shards are a consistent cut. Earlier releases omit this, and took none. */
+  readonly isCut?: boolean;
   /** The history ids of the groups that the application has deleted. Earlier releases omit this. */
   readonly deleted?: readonly string[];
   /** Null unless the member is a host with a directory. Earlier releases omit this, and `isSaved`. */

@@ -6,7 +6,10 @@
  */
 
 import { join } from 'node:path';
+import type { NodeId } from '../../../generated/vocabulary.ts';
+import { rethrowIfBroken } from '../../base/assert.ts';
 import { DIRECTORY, type RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
+import { isRestoredMarker } from '../../raft/restored-marker.ts';
 import type { Environment } from '../system/environment.ts';
 import { replaceFileSync } from '../system/replace-file.ts';
 
@@ -22,11 +25,23 @@ export function noteRestore({ files }: Environment, dataDir: string): void {
 /** Holds the host's commands until a majority has both groups. Call it before the host connects. */
 export function awaitRestoredMajority({ files }: Environment, dataDir: string, host: RaftHost): void {
   const path = join(dataDir, FILE_NAME);
+  const { calls } = host.links;
+  const isPastRestore = () => host.sharedVoters.some(isRestoredMarker) && !host.isRestoring;
+  calls.handle('restored', async () => Uint8Array.of(Number(isPastRestore())));
   if (!files.exists(path)) return;
+  // This host may lead a group, and still be receiving the internal ones, which a majority has long had.
+  let hasHeardOfEnd = false;
+  const ask = async (peer: NodeId) => {
+    const [hasEnded] = await calls.call(peer, 'restored', new Uint8Array(0), { isExpress: true });
+    hasHeardOfEnd ||= hasEnded === 1;
+  };
   const check = () => {
     if (host.isStopped) return;
-    if (![DIRECTORY, SHARED_GROUP].every((name) => host.nodeOf(name)?.majorityHasRestoredData))
+    const hasSeenEnd = [DIRECTORY, SHARED_GROUP].every((name) => host.nodeOf(name)?.majorityHasRestoredData);
+    if (!hasSeenEnd && !hasHeardOfEnd) {
+      for (const peer of host.links.connected) ask(peer).catch(rethrowIfBroken);
       return void host.backgroundClock.startTimer(CHECK_MS, check);
+    }
     host.setRestoring(false);
     // Before any write, because a later start might wait for groups that have lost their hosts since.
     try {

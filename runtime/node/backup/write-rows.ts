@@ -2,7 +2,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { RequestTooLargeError } from '../../base/errors.ts';
-import type { Clock } from '../../raft/clock/clock.ts';
+import { type Clock, pause } from '../../raft/clock/clock.ts';
 import { ifUnchanged, put } from '../../store/build-requests.ts';
 import type { Operation } from '../../store/requests.ts';
 import type { RangeResult } from '../../store/results.ts';
@@ -10,8 +10,8 @@ import { SeparatedKeys, type ShardClient } from '../../tables/shard-client.ts';
 import { changeIf, readState, rowKey, stateIn } from '../../tables/shard-state.ts';
 import { includes } from '../../tables/table-record.ts';
 import type { TableAccess } from '../../tables/table-scan.ts';
-import { isTransient, MAX_ATTEMPTS, pause, RETRY_MS } from './back-up-table.ts';
 import type { Row } from './backup-file.ts';
+import { isTransient, MAX_ATTEMPTS, RETRY_MS } from './retries.ts';
 
 /** The store allows 128 operations per transaction. */
 const ROWS_PER_WRITE = 125;

@@ -24,6 +24,9 @@ export interface Clock {
 /** Uniform in [0, 1). */
 export type Random = () => number;
 
+export const pause = (clock: Pick<Clock, 'startTimer'>, ms: number) =>
+  new Promise<void>((resolve) => clock.startTimer(ms, resolve));
+
 /** Resolves when `work` completes or the timeout expires. `work` must not reject. */
 export function settledWithin(clock: Clock, timeoutMs: number, work: Promise<unknown>): Promise<void> {
   return new Promise((resolve) => {

@@ -1,6 +1,6 @@
 /** The states of a client's request, and the error that a timeout or a stop gives it in each. */
 
-import type { CampaignBar, LogIndex } from '../../../generated/vocabulary.ts';
+import { holdsCommands, type LogIndex, type ServerState } from '../../../generated/vocabulary.ts';
 import { assert } from '../../base/assert.ts';
 import {
   NodeStoppedError,
@@ -232,10 +232,23 @@ const delays: Readonly<Partial<Record<RequestState, string>>> = {
   querying: 'The state machine did not finish it',
 };
 
-/** Null unless the server has no leader because it waits for founders. */
-export function errorBeforeFounding(bar: CampaignBar | null = null): NoLeaderError | null {
-  return bar?.reason === 'awaitsFounders' ? new NoLeaderError(awaitedFoundersText(bar.peers)) : null;
+/** Null unless the server takes no request because its cluster or group has not begun, or is being restored. */
+export function errorBeforeStart(server: ServerState | undefined, kind: RequestKind): NoLeaderError | null {
+  if (server === undefined) return null;
+  const bar = server.campaignBar;
+  if (bar?.reason === 'awaitsFounders') return new NoLeaderError(awaitedFoundersText(bar.peers));
+  if (bar?.reason === 'awaitsHosts') return new NoLeaderError(awaitedHostsText(bar.peers));
+  if (kind !== 'command' || server.leaderId === null || !holdsCommands(server)) return null;
+  return new NoLeaderError(
+    'Nothing was proposed: after a restore, writes wait until enough members have the data. Start the other ' +
+      'hosts, open the group on them, and wait until this host is ready.',
+  );
 }
+
+export const awaitedHostsText = (hosts: readonly string[]) =>
+  'A new group gets its first leader once a majority of the hosts has confirmed that its name is free, and ' +
+  `${hosts.join(', ') || 'this host'} has not. Start it, and check its disk space. If it is gone for good, call ` +
+  'removeHost, or take it out of peers.';
 
 export const awaitedFoundersText = (founders: readonly string[]) =>
   `This new cluster has no leader yet: it is founded by all its founders, and this server has not met ` +

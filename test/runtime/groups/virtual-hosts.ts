@@ -135,6 +135,9 @@ function memoryHostStorage({ storages, failures }: MemoryDisk): HostStorage {
   return {
     groupNames: () => [...voters.keys()],
     initialVotersOf: (name) => voters.get(name),
+    isBlank: () => true,
+    wasRemoved: () => false,
+    allowReuse: () => undefined,
     storageOf: (name, initialVoters, onClosed) => {
       voters.set(name, initialVoters);
       const storage = Object.assign(new MemoryStorage(), { close: async () => onClosed() });

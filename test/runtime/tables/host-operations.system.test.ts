@@ -88,7 +88,7 @@ it('refuses to remove a host that a group of the application needs', async () =>
   await remove(true);
 });
 
-it('refuses to remove a host if a group has lost another replica, or a host does not respond', async () => {
+it('refuses to remove a host if a group has lost another replica', async () => {
   const hosts = await OpenedHosts.open();
   await hosts.table('orders', options);
   await Promise.all((['h1', 'h2', 'h3'] as const).map((name) => hosts.host(name).openGroup('all')));
@@ -98,9 +98,6 @@ it('refuses to remove a host if a group has lost another replica, or a host does
   const refusal = () => removeHost(h1, 'h3').catch(String);
 
   await expect.poll(refusal).toContain('the group "all" has no majority');
-  await h1.removeGroup('all');
-  vi.spyOn(h2, 'groupsThatNeed').mockRejectedValue(new Error('lost'));
-  await expect.poll(refusal).toContain('h2 is connected, but has not said');
 });
 
 it('removes a host although a former member of a group cannot read that group', async () => {

@@ -120,7 +120,7 @@ it('a file that another job has written during the comparison is compared too', 
   const kept = await backUp(path, [], withFiles({ link }));
 
   expect(kept?.only).toEqual(['the group "trial"', 'the group "audit"']);
-  expect(filesBeside(path)).toEqual([path, kept?.file]);
+  expect(await hasAudit(`${kept?.file}`)).toBe(true);
 });
 
 it('the file of a saved table is kept if it has a key range that the new one lacks', async () => {

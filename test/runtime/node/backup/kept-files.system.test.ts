@@ -1,7 +1,7 @@
 /** The previous file at the path of a backup stays beside it if it has data that the new one lacks. */
 
 import { readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { checkBackup } from '../../../../runtime/node/backup/backup-contents.ts';
@@ -12,6 +12,7 @@ import { systemEnvironment } from '../../../../runtime/node/system/system-enviro
 import { failure } from '../../../../runtime/node/testing/memory-files.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
+import { historyOf } from './random-nights.ts';
 
 const newPath = () => join(newDirectory(), 'shop.backup');
 const filesBeside = (path: string) => readdirSync(dirname(path)).map((name) => join(dirname(path), name));
@@ -149,20 +150,38 @@ it('the file of a saved table is kept if it has a key range that the new one lac
 });
 
 describe('of more than three kept files', () => {
-  /** Each group is in one backup, and missing from the next. */
-  async function lose(path: string, groups: Iterable<string>) {
+  /** Each group is in one backup, and missing from the next. Its name is its history id. */
+  async function lose(path: string, groups: Iterable<string>, deleted: string[] = [], hasIds = true) {
+    const write = (...own: string[]) => {
+      const manifest = { member: 'h1', cluster: 'shop', createdMs, missing: [], directory: null, deleted };
+      return writeBackup(systemEnvironment, path, manifest, async (writer) => {
+        for (const group of [SHARED_GROUP, ...own]) {
+          const history = hasIds ? historyOf(group) : null;
+          await writer.beginItem({ group, term: 1, index: 1, voters: ['h1'], machine: '', history });
+        }
+      });
+    };
     const results = [];
     for (const group of groups) {
-      await backUp(path, [group]);
-      results.push(await backUp(path, []));
+      await write(group);
+      results.push((await write()).kept);
     }
     return results;
   }
 
-  it('the oldest is deleted, and what only it had is named', async () => {
+  it('one with the last copy of a lost group stays, and is named', async () => {
     const path = newPath();
 
-    const results = await lose(path, 'abcdefghijkl');
+    const results = await lose(path, 'abcde');
+
+    expect(filesBeside(path)).toEqual([path, ...results.map((kept) => kept?.file)]);
+    expect(keptLines(results.at(-1) ?? null)[1]).toMatch(/^RETAINED: .*kept-1-.* the group "a"/);
+  });
+
+  it('one with a deleted group is deleted, and what only it had is named', async () => {
+    const path = newPath();
+
+    const results = await lose(path, 'abcdefghijkl', [...'abcdefghijkl']);
 
     const files = results.map((kept) => kept?.file);
     expect(filesBeside(path)).toEqual([path, ...files.slice(-3)]);
@@ -170,23 +189,30 @@ describe('of more than three kept files', () => {
     expect(keptLines(results.at(-1) ?? null)[1]).toMatch(/^DELETED: .* last copy of the group "i"/);
   });
 
-  it('one whose data is in later files is deleted first', async () => {
-    const [, second, , fourth] = await lose(newPath(), 'abcb');
+  it('one whose data is in later files is deleted', async () => {
+    const [, second, , , fifth] = await lose(newPath(), 'abcbd');
 
-    expect(fourth?.deleted).toEqual([{ file: second?.file, only: [] }]);
+    expect(fifth?.deleted).toEqual([{ file: second?.file, only: [] }]);
   });
 
-  it('one that was renamed or is damaged neither counts nor is deleted', async () => {
+  it('one without history ids stays, because the later files may be of another cluster', async () => {
+    const path = newPath();
+
+    await lose(path, 'aaaaa', [], false);
+
+    expect(filesBeside(path)).toHaveLength(6);
+  });
+
+  it('one that was renamed or is damaged stays', async () => {
     const path = newPath();
     const [renamed, damaged] = (await lose(path, 'ab')).map((kept) => `${kept?.file}`) as [string, string];
     renameSync(renamed, `${path}.kept-1`);
     writeFileSync(damaged, readFileSync(damaged).subarray(0, -1));
 
-    await lose(path, 'cdef');
+    const results = await lose(path, 'cdef', [...'abcdef']);
 
     expect(filesBeside(path)).toHaveLength(6);
-    expect(readdirSync(dirname(path))).toEqual(
-      expect.arrayContaining(['shop.backup.kept-1', basename(damaged)]),
-    );
+    expect(filesBeside(path)).toEqual(expect.arrayContaining([`${path}.kept-1`, damaged]));
+    expect(keptLines(results.at(-1) ?? null).at(-1)).toMatch(/^RETAINED: .*kept-2-.* damaged/);
   });
 });

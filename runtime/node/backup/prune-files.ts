@@ -1,0 +1,87 @@
+/** The one rule by which old backups are deleted, whether they are kept files or dated ones. See README.md. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '../../base/value-kinds.ts';
+import type { Environment } from '../system/environment.ts';
+import { lastCopiesIn, type Outline, onlyIn } from './compare-files.ts';
+
+export interface PrunedFiles {
+  /** The old files that were deleted, each with what no later file has. The user had deleted that data. */
+  readonly deleted: readonly { readonly file: string; readonly only: readonly string[] }[];
+  /** The old files that stay whatever their age, such as the last copy of a lost group. */
+  readonly retained: readonly { readonly file: string; readonly reason: string }[];
+}
+
+/** Resolves with null if the file is empty or gone. Only `verify` reads the data, and rejects for damage. */
+export type ReadFile = (file: string, how: 'outline' | 'verify') => Promise<Outline | null>;
+
+interface OldFile {
+  readonly file: string;
+  readonly outline: Outline;
+  /** Reads the file at most once. */
+  readonly verify: () => Promise<Outline | null>;
+}
+
+/**
+ * Deletes what it can of `paths`, except for the last `keep`. They are sorted with the oldest first. Only
+ * later files count as copies, or two jobs could each delete one of two equal files. Never rejects.
+ */
+export async function pruneFiles(
+  { backupFiles }: Environment,
+  paths: readonly string[],
+  keep: number,
+  read: ReadFile,
+): Promise<PrunedFiles> {
+  const files: OldFile[] = [];
+  for (const file of paths) {
+    let verified: Promise<Outline | null> | undefined;
+    const outline = (await read(file, 'outline').catch(() => null)) ?? [];
+    files.push({ file, outline, verify: () => (verified ??= read(file, 'verify')) });
+  }
+  const deleted = [];
+  const retained = [];
+  for (const [at, { file, outline, verify }] of files.slice(0, -1).entries()) {
+    const later = files.slice(at + 1);
+    const outlines = later.map((each) => each.outline);
+    try {
+      // Outlines suffice to spare a file. So one that stays for years is not read every night.
+      throwIfAny(lastCopiesIn(outline, outlines));
+      if (later.length < keep) continue;
+      throwIfAny(await unprovenIn((await verify()) ?? [], later));
+      await backupFiles.rm(file, { force: true });
+      deleted.push({ file, only: onlyIn(outline, outlines) });
+    } catch (cause) {
+      retained.push({ file, reason: messageOf(cause) });
+    }
+  }
+  return { deleted, retained };
+}
+
+/** Like `lastCopiesIn`, but relies only on intact files. Usually the newest is the only one that it reads. */
+async function unprovenIn(file: Outline, later: readonly OldFile[]): Promise<readonly string[]> {
+  const intact: Outline[] = [];
+  for (const { outline, verify } of later.toReversed())
+    if (!isDeepStrictEqual(lastCopiesIn(file, [...intact, outline]), lastCopiesIn(file, intact)))
+      intact.push((await verify().catch(() => null)) ?? []);
+  return lastCopiesIn(file, intact);
+}
+
+function throwIfAny(lastCopies: readonly string[]): void {
+  if (lastCopies.length === 0) return;
+  throw new Error(
+    `No later backup continues its data of ${lastCopies.join(', ')}, or shows that you have deleted that. ` +
+      'Restore the file if you need it. Otherwise delete it yourself.',
+  );
+}
+
+/** What the commands say about old files. */
+export function prunedLines({ deleted, retained }: PrunedFiles): readonly string[] {
+  const lossOf = (only: readonly string[]) =>
+    only.length > 0
+      ? `It had the last copy of ${only.join(', ')}, which you have deleted`
+      : 'Later files have its data';
+  return [
+    ...deleted.map(({ file, only }) => `DELETED: ${file}. ${lossOf(only)}.`),
+    ...retained.map(({ file, reason }) => `RETAINED: ${file}. ${reason}`),
+  ];
+}

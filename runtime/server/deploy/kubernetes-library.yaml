@@ -85,12 +85,24 @@ data:
     set -eu
     . /data/member/member.env
     exec node pod.js
-  # Old backups are deleted only after a new one has been saved and checked.
   backup.sh: |
     set -eu
     rm -f /backups/shop-*.part
-    sh /etc/shop/admin.sh backup "/backups/shop-$(date -u +%Y%m%dT%H%M%SZ).backup"
-    ls -r /backups/shop-*.backup | tail -n "+$((KEEP + 1))" | xargs rm -f
+    exec sh /etc/shop/admin.sh backup /backups/shop.backup --keep "$KEEP"
+  # Prints the backup with the given name. The default is the latest, unless that may be of an emptied cluster.
+  fetch.sh: |
+    set -eu
+    [ $# = 0 ] || exec cat "/backups/$1"
+    for file in /backups/shop-*.backup; do
+      contents=$(sh /etc/shop/admin.sh verify "$file") || continue
+      history=$(echo "$contents" | grep '^It has' || echo 'It has no history id.')
+      echo "${file##*/}, $(wc -c <"$file") bytes. $history" >&2
+      [ "$history" = "${previous:-$history}" ] || mixed=true
+      previous=$history
+    done
+    [ -n "${mixed:-}" ] || exec cat "$file"
+    echo 'These backups are of several histories, so the latest may lack your data. Name one after fetch.sh.' >&2
+    exit 1
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -247,10 +259,14 @@ spec:
         - name: reader
           image: shop
           command: [sleep, '86400']
-          resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
+          resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 1Gi } }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          volumeMounts: [{ name: backups, mountPath: /backups, readOnly: true }]
-      volumes: [{ name: backups, persistentVolumeClaim: { claimName: shop-backups } }]
+          volumeMounts:
+            - { name: backups, mountPath: /backups, readOnly: true }
+            - { name: scripts, mountPath: /etc/shop }
+      volumes:
+        - { name: backups, persistentVolumeClaim: { claimName: shop-backups } }
+        - { name: scripts, configMap: { name: shop-scripts } }

@@ -11,6 +11,7 @@ import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts'
 import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
+import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { toJson } from '../../../runtime/node/base/json.ts';
 import { runAdminCommand } from '../../../runtime/node/client-port/admin/admin-commands.ts';
 import type { AdminTarget } from '../../../runtime/node/client-port/admin/admin-status.ts';
@@ -204,6 +205,26 @@ describe('on nodes', () => {
     const [restored] = await next.nodes();
     expect((await whenPossible(() => openMap(restored, 'filler').entries())).size).toBe(20);
   });
+});
+
+it('`backup --keep` rotates dated files, but retains the last one of a cluster that has lost its data', async () => {
+  const directory = newDirectory();
+  const pathOf = (day: number) => join(directory, `shop-2001010${day}T030000Z.backup`);
+  const [lost, emptied] = [await withKeys('n1'), await withKeys('n1')];
+  for (const day of [1, 2]) await backUp(lost.nodes[0], pathOf(day));
+  for (const day of [3, 4]) await backUp(emptied.nodes[0], pathOf(day));
+  const foreign = ['shop-eu-20010101T030000Z.backup', 'shop-20010101T030000Z.table'];
+  for (const name of foreign) writeFileSync(join(directory, name), '');
+
+  const { code, text } = await emptied.admin('backup', join(directory, 'shop.backup'), '--keep', '2');
+
+  const saved = /^Saved and checked (.*shop-\d{8}T\d{6}Z\.backup)\.$/m.exec(text)?.[1];
+  const left = readdirSync(directory).filter((name) => !foreign.includes(name));
+  expect(left.map((name) => join(directory, name))).toEqual([pathOf(2), pathOf(4), saved]);
+  expect(readdirSync(directory)).toEqual(expect.arrayContaining(foreign));
+  expect(text).toContain(`DELETED: ${pathOf(1)}`);
+  expect(text).toContain(`RETAINED: ${pathOf(2)}. No later backup continues its data of maps and machines`);
+  expect(code).toBe(0);
 });
 
 it('`raftchart snapshot save` says that it leaves out the maps of a node', async () => {

@@ -2,8 +2,10 @@
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
+import { openNode } from '../../../runtime/node/open/open-node.ts';
 import { repository } from '../../../tools/build/repository.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { compilePrograms, programsIn } from '../packaging/documented-programs.ts';
@@ -169,6 +171,21 @@ onLinux('lost volumes never form an empty cluster, and a backup brings the data 
   await shop.follow('Replace a lost volume');
   expect(await shop.voters()).toEqual(['shop-0', expect.stringMatching(/^shop-1-\d+$/), 'shop-2']);
   expect(await shop.writes()).toBe(saved + later);
+});
+
+onLinux('the backup of a cluster that has begun anew is not restored by mistake', async () => {
+  const shop = await Shop.install();
+  await shop.voters();
+  const earlier = await openNode({ dataDir: newDirectory() });
+  onTestFinished(() => earlier.stop());
+  await backUp(earlier, join(shop.pods.volume('shop-backups'), 'shop-20010101T030000Z.backup'));
+  await shop.follow('Back up');
+  const written = await shop.write();
+
+  const output = await shop.follow('Restore').catch(String);
+
+  expect(output).toMatch(/shop-20010101T030000Z\.backup.*history.*of several histories/s);
+  expect(await shop.writes()).toBe(written);
 });
 
 async function backUpBesideOldFiles(shop: Shop): Promise<void> {

@@ -5,7 +5,9 @@ import { messageOf } from '../../../runtime/base/value-kinds.ts';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
 import { checkBackup, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
+import { datedFileOf, pruneDatedFiles } from '../../../runtime/node/backup/dated-files.ts';
 import { keptLines } from '../../../runtime/node/backup/kept-files.ts';
+import { prunedLines } from '../../../runtime/node/backup/prune-files.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import type { RestoreProgress } from '../../../runtime/node/backup/restore-table.ts';
 import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
@@ -44,6 +46,7 @@ interface Flags {
   readonly prefix: string;
   readonly limit: number;
   readonly dataDir: string;
+  readonly keep?: number;
   readonly allowMissing?: boolean;
   readonly allowDataLoss?: boolean;
 }
@@ -138,11 +141,14 @@ const actions = {
     return { json: { removed: id }, lines: [`Removed ${id}. raftchart admin status shows the repair.`] };
   },
 
-  async backup([file]: [string], flags: Flags): Promise<Report> {
+  async backup([path]: [string], flags: Flags): Promise<Report> {
+    const { keep } = flags;
+    const file = keep === undefined ? path : datedFileOf(path, systemEnvironment.clock.unixMs());
     // An error, unlike the default of these signals, deletes the unfinished file.
+    let outcome = 'is unchanged';
     const interrupted = new Promise<never>((_, reject) => {
       for (const signal of ['SIGINT', 'SIGTERM'])
-        process.once(signal, () => reject(new CommandLineError(`Interrupted. ${file} is unchanged.`)));
+        process.once(signal, () => reject(new CommandLineError(`Interrupted. ${file} ${outcome}.`)));
     });
     let step = '';
     const onStep = (line: string) => {
@@ -156,7 +162,10 @@ const actions = {
     };
     const contents = await saveBackup(systemEnvironment, file, download, { onProgress });
     const lines = [...contentsLines(contents), '', ...keptLines(contents.kept), `Saved and checked ${file}.`];
-    return { json: contents, lines };
+    if (keep === undefined) return { json: contents, lines };
+    outcome = 'is saved';
+    const pruned = await Promise.race([pruneDatedFiles(systemEnvironment, path, file, keep), interrupted]);
+    return { json: { ...contents, file, ...pruned }, lines: [...lines, ...prunedLines(pruned)] };
   },
 
   async verify([files]: [string[]]): Promise<Report> {

@@ -37,10 +37,9 @@ export function adminCommand(end: (exitCode: number) => void): Command {
     '--allow-data-loss',
     'even if data has no quorum without it',
   );
-  remote('backup <file>', 'Save everything that the running cluster stores, and check the file.').option(
-    '--allow-missing',
-    'even if some groups are not open on the host that responds',
-  );
+  remote('backup <file>', 'Save everything that the running cluster stores, and check the file.')
+    .option('--allow-missing', 'even if some groups are not open on the host that responds')
+    .option('--keep <count>', 'add the date to the name, and delete older files beyond this count', countOf);
   local('verify <files...>', 'Check a backup, and list its contents.');
   local(
     'restore <files...>',

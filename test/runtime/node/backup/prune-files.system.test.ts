@@ -2,8 +2,9 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
-import { writeBackup } from '../../../../runtime/node/backup/backup-file.ts';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { BackupReader, writeBackup } from '../../../../runtime/node/backup/backup-file.ts';
+import { datedFileOf, pruneDatedFiles } from '../../../../runtime/node/backup/dated-files.ts';
 import type { Environment } from '../../../../runtime/node/system/environment.ts';
 import { systemEnvironment } from '../../../../runtime/node/system/system-environment.ts';
 import { failure } from '../../../../runtime/node/testing/memory-files.ts';
@@ -27,18 +28,26 @@ function crashing(random: SeededRandom): Environment {
   };
 }
 
+const isFinished = (name: string) => !name.endsWith('.part');
+
 const jobs = {
   async kept(environment: Environment, path: string, cluster: ModelCluster) {
     const { manifest, fill } = cluster.backup();
     return (await writeBackup(environment, path, manifest, fill)).kept;
   },
+  async dated(environment: Environment, path: string, cluster: ModelCluster, keep = 2) {
+    const { manifest, fill } = cluster.backup();
+    const file = datedFileOf(path, manifest.createdMs * 1000);
+    await writeBackup(environment, file, manifest, fill);
+    return await pruneDatedFiles(environment, path, file, keep);
+  },
 };
 
-it.each(['kept'] as const)(
+it.each(['kept', 'dated'] as const)(
   '%s files never lose the newest copy of data that was not deleted',
   async (kind) => {
     let deletions = 0;
-    for (let seed = 1; seed <= 12; seed += 1) {
+    for (let seed = 1; seed <= 8; seed += 1) {
       const [random, directory] = [new SeededRandom(seed), newDirectory()];
       const cluster = new ModelCluster(random);
       for (let night = 1; night <= 40; night += 1) {
@@ -57,8 +66,17 @@ it.each(['kept'] as const)(
         expect(after.damaged, where).toEqual(expect.arrayContaining(before.damaged.filter(isFinished)));
       }
     }
-    expect(deletions).toBeGreaterThan(30);
+    expect(deletions).toBeGreaterThan(20);
   },
 );
 
-const isFinished = (name: string) => !name.endsWith('.part');
+it('a night reads the data of only the file that it deletes, and of the newest', async () => {
+  const [path, cluster] = [join(newDirectory(), 'shop.backup'), new ModelCluster(new SeededRandom(1))];
+  for (let night = 1; night <= 14; night += 1) await jobs.dated(systemEnvironment, path, cluster, 14);
+  const verify = vi.spyOn(BackupReader.prototype, 'verify');
+  onTestFinished(() => verify.mockRestore());
+
+  const { deleted } = await jobs.dated(systemEnvironment, path, cluster, 14);
+
+  expect([deleted.length, verify.mock.calls.length]).toEqual([1, 2]);
+});

@@ -73,14 +73,15 @@ export async function removeGroup(cluster: Cluster, group: Group): Promise<void>
   operator.note(`delete ${group.name}${gone.length > 0 ? `, and give up its replicas on ${gone}` : ''}`);
   for (const host of hosts) await deleteReplica(cluster, host, group);
   const giveUp = ({ host }: MemberProgram) =>
-    Reflect.apply(host.removeGroup, host, [group.name, { allowDataLoss: true }]).catch(unlessDeleted);
+    host.removeGroup(group.name, { allowDataLoss: true }).catch(unlessDeleted);
   if (gone.length > 0)
     await operator.insist(`give up ${group.name}`, () => operator.random.pick(cluster.running).call(giveUp));
   cluster.delete(group);
 }
 
 /** An attempt that ended in a crash may have succeeded. */
-const unlessDeleted = (error: Error) => error.message.includes('has no data') || Promise.reject(error);
+const unlessDeleted = (error: Error) =>
+  /has no data|no host has it/.test(error.message) || Promise.reject(error);
 
 /** The first half of "Replace a damaged replica": the host stays a voter until a later step removes it. */
 const deleteDamagedReplica: Step = (cluster) => {

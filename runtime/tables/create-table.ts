@@ -43,7 +43,7 @@ export interface RestoredLayout extends Required<Pick<TableRecord, 'restoring'>>
   readonly starts: readonly ByteString[];
 }
 
-/** Resolves with the table's record, which is that of another caller if the table exists by then. */
+/** Resolves with the table's record. That is another caller's if the table exists or awaits a restore. */
 export async function createTable(
   tables: HostTables,
   name: string,
@@ -67,12 +67,13 @@ export async function createTable(
     copies,
     ...(layout && { restoring: layout.restoring }),
   };
+  const isReserved = (known: TableRecord) => known.awaitsRestore === true && layout === undefined;
   let record: TableRecord;
   do {
     await waitForDrop(tables, name);
     // Several hosts may create the table at once. The first record wins, and the other shard ids stay unused.
     const changed = await tables.change(name, (known) => {
-      if (known !== undefined && known.parts.length > 0) return known;
+      if (known !== undefined && (known.parts.length > 0 || isReserved(known))) return known;
       const parts = withEqualRanges(placed(tables.view(polled), ids, copies)).map((shard, at) => ({
         ...shard,
         start: layout?.starts[at] ?? shard.start,
@@ -80,6 +81,7 @@ export async function createTable(
       return { ...countersAfter(known), ...settings, parts, underWay: [] };
     });
     record = defined(changed);
+    if (isReserved(record)) return record;
   } while (record.isDropped);
   // Wait until the new shards have elected leaders. Failures are ignored: some hosts may not be up yet.
   await Promise.allSettled(

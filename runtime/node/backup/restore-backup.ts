@@ -17,7 +17,7 @@ import { BackupFileError, BackupReader } from './backup-file.ts';
 import { copyFile } from './copy-file.ts';
 import type { RestoreTableOptions } from './restore-table.ts';
 
-export type RestoreBackupOptions = Omit<RestoreTableOptions, 'copies'>;
+export type RestoreBackupOptions = Omit<RestoreTableOptions, 'copies' | 'replace'>;
 
 const restoreOptions: TypesOf<RestoreBackupOptions> = {
   allowMissing: 'flag',

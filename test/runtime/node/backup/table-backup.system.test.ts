@@ -120,6 +120,43 @@ describe('a restore that does not finish', () => {
     expect(await names()).not.toContain('unfinished');
   });
 
+  it.each([
+    ['a wrong path', 'new'],
+    ['a wrong path', 'dropped'],
+    ['an abort', 'new'],
+    ['an abort', 'dropped'],
+  ])('after %s, keeps a %s name from being opened until dropTable', async (fault, state) => {
+    const [hosts, name] = [sharedHosts(), `${fault} ${state}`];
+    const [source] = await hosts.table(state === 'new' ? `source of ${name}` : name, byRange);
+    await fill(source, [...'abcdef']);
+    const file = await backupOf(source);
+    await dropTable(hosts.host('h1'), name);
+    const abort = new AbortController();
+    const onProgress = ({ phase }: { phase: string }) => phase === 'checking' || abort.abort();
+
+    const restore = restoreTable(hosts.host('h1'), name, [fault === 'an abort' ? file : `${file}.typo`], {
+      signal: abort.signal,
+      onProgress,
+    });
+
+    await expect(restore).rejects.toThrow();
+    await expect(openTable(hosts.host('h2'), name, byRange)).rejects.toThrow('call dropTable');
+    expect((await tablesStatus(hosts.host('h2'))).problems.join()).toContain(`"${name}" cannot be opened`);
+    await dropTable(hosts.host('h3'), name);
+    expect(await contentOf(await openTable(hosts.host('h2'), name, byRange))).toEqual({});
+  });
+
+  it('keeps an openTable that has begun earlier from creating the table', async () => {
+    const host = await OpenedHosts.alone();
+    const { directory } = await HostTables.of(host);
+    vi.spyOn(directory, 'newShardIds').mockImplementationOnce(async (count) => {
+      await expect(restoreTable(host, 'raced', [join(newDirectory(), 'typo')])).rejects.toThrow('ENOENT');
+      return await directory.newShardIds(count);
+    });
+
+    await expect(openTable(host, 'raced', byRange)).rejects.toThrow('call dropTable');
+  });
+
   it('rejects although its shards have lost their quorum, and so does the next one', async () => {
     const host = await OpenedHosts.alone();
     const table = await openTable(host, 'source', byRange);
@@ -153,6 +190,44 @@ describe('a restore that does not finish', () => {
     await restoreTable(hosts.host('h2'), 'crashed', [await backupOf(table)]);
 
     expect(await contentOf(await openTable(hosts.host('h3'), 'crashed', byRange))).toEqual({ a: 1 });
+  });
+});
+
+describe('a restore with replace', () => {
+  it('leaves the table as it is if a file is damaged', async () => {
+    const [table] = await sharedHosts().table('spared', byRange);
+    await table.set('a', 1);
+    const file = await backupOf(table);
+    writeFileSync(file, readFileSync(file).subarray(0, -1));
+
+    await expect(restoreTable(table.host, 'spared', [file], { replace: true })).rejects.toThrow('is damaged');
+
+    expect(await contentOf(await openTable(table.host, 'spared', byRange))).toEqual({ a: 1 });
+  });
+
+  it('lets no program create the table after any change of its record', async () => {
+    const host = await OpenedHosts.alone();
+    const open = () => openTable(host, 'replaced', byRange);
+    await (await open()).set('a', 1);
+    const file = await backupOf(await open());
+    await (await open()).set('a', 2);
+    await expect(restoreTable(host, 'replaced', [file])).rejects.toThrow('replace: true');
+    const tables = await HostTables.of(host);
+    const seen = new Set<unknown>();
+    vi.spyOn(tables, 'change').mockImplementation(async (name, next) => {
+      const record = await tables.directory.change(name, next);
+      seen.add(
+        await open().then(
+          (table) => table.get('a'),
+          ({ name }: Error) => name,
+        ),
+      );
+      return record;
+    });
+
+    await restoreTable(host, 'replaced', [file], { replace: true });
+
+    expect([...seen].filter((value) => value !== 2)).toEqual(['InvalidOptionsError', 1]);
   });
 });
 
@@ -192,7 +267,7 @@ describe('a restore whose last write has an unknown outcome', () => {
 
     await expect(restore()).rejects.toBe(lost);
 
-    expect(await content()).toEqual({});
+    await expect(content()).rejects.toThrow('call dropTable');
   });
 
   it.each([true, false])('says so if it cannot find out (applied: %s)', async (isApplied) => {

@@ -11,6 +11,7 @@ import {
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { encode } from '../../../../runtime/member/maps/map-values.ts';
 import { forStore } from '../../../../runtime/member/store-prefix.ts';
+import { restoreTable } from '../../../../runtime/node/backup/restore-table.ts';
 import { TableRelay } from '../../../../runtime/node/client-port/table-relay.ts';
 import type { ClusterLink } from '../../../../runtime/node/clients/cluster-link.ts';
 import { RemoteTable } from '../../../../runtime/node/clients/remote-table.ts';
@@ -45,6 +46,15 @@ async function hostsWithClient() {
   onTestFinished(() => client.close());
   return { hosts, client };
 }
+
+it('a client cannot open a table whose restore has failed, and is told the next step', async () => {
+  const { hosts, client } = await hostsWithClient();
+  await hosts.table('other', { splitBy: 'range' });
+
+  await expect(restoreTable(hosts.host('h1'), 'orders', ['no such file'])).rejects.toThrow('ENOENT');
+
+  await expect(openTable(client, 'orders')).rejects.toThrow('call it again on a host');
+});
 
 it('a client uses a table while its shards are replaced and a host stops, until it is dropped', async () => {
   const { hosts, client } = await hostsWithClient();

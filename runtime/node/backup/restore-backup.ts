@@ -35,7 +35,8 @@ const USED = 'restore.used';
  * start them as usual. `files` is one backup, or the files from several hosts of one cluster.
  *
  * Rejects with BackupFileError if a file is damaged or cannot be copied, and with InvalidOptionsError if
- * `dataDir` has data or the files are incomplete. See docs/library/backup.md.
+ * `dataDir` has data or the files are incomplete. No member can start in an unused `dataDir` after that.
+ * See docs/library/backup.md.
  */
 export function restoreBackup(
   files: string | readonly string[],
@@ -59,6 +60,17 @@ export async function restoreBackupIn(
       `Cannot restore ${formatValue(files)} into ${formatValue(dataDir)}. Pass the paths of the backup and of ` +
         'the data directory.',
     );
+  const isUsed = [VOTE_FILE, STAGED].some((name) => environment.files.exists(join(dataDir, name)));
+  if (isUsed || readIdentity(environment.files, dataDir) !== null)
+    throw invalidArgument(
+      `Cannot restore into ${dataDir}: it has the data of a member, or another backup. Stop the member and ` +
+        'move the directory away, or name a new one.',
+    );
+  const failed = (cause: unknown) => {
+    const message = `Cannot copy the backup into ${dataDir}: ${messageOf(cause)}. Correct that, and try again.`;
+    throw new BackupFileError(message, { cause });
+  };
+  await markUnfinished(environment, dataDir).catch(failed);
   const backup = await BackupReader.using(environment, paths, (readers) => readBackup(readers, options));
   const [contents, { mixture, lacking }] = [contentsOf(backup), backup];
   if (mixture !== null && options.allowMissing !== true)
@@ -71,36 +83,38 @@ export async function restoreBackupIn(
       `Cannot restore everything: the backup lacks ${lacking.join(', ')}. Add the files of other ` +
         'hosts or your last backup, or set allowMissing (--allow-missing) to restore the rest.',
     );
-  const isUsed = [VOTE_FILE, STAGED].some((name) => environment.files.exists(join(dataDir, name)));
-  if (isUsed || readIdentity(environment.files, dataDir) !== null)
-    throw invalidArgument(
-      `Cannot restore into ${dataDir}: it has the data of a member, or another backup. Stop the member and ` +
-        'move the directory away, or name a new one.',
-    );
-  await copyInto(environment, dataDir, paths).catch((cause: unknown) => {
-    const message = `Cannot copy the backup into ${dataDir}: ${messageOf(cause)}. Correct that, and try again.`;
-    throw new BackupFileError(message, { cause });
-  });
+  await copyInto(environment, dataDir, paths).catch(failed);
   return contents;
+}
+
+/** From here on, a supervisor's start is refused, whether the restore fails or crashes. */
+async function markUnfinished({ files }: Environment, dataDir: string): Promise<void> {
+  files.makeDirectory(join(dataDir, UNFINISHED));
+  for (const each of [dataDir, dirname(resolve(dataDir))]) await files.flushDirectory(each);
 }
 
 async function copyInto(environment: Environment, dataDir: string, paths: readonly string[]): Promise<void> {
   const { files, backupFiles } = environment;
   const directory = join(dataDir, UNFINISHED);
-  await backupFiles.rm(directory, { recursive: true, force: true });
-  files.makeDirectory(directory);
+  for (const name of files.list(directory)) await backupFiles.rm(join(directory, name), { recursive: true });
   for (const [at, path] of paths.entries())
     await copyFile(environment, path, join(directory, `${at}.backup`));
   await files.flushDirectory(directory);
   await backupFiles.rename(directory, join(dataDir, STAGED));
-  for (const each of [dataDir, dirname(resolve(dataDir))]) await files.flushDirectory(each);
+  await files.flushDirectory(dataDir);
 }
 
-/** Throws InvalidOptionsError after an interrupted `restoreBackup`: a start would create an empty cluster. */
-export function hasStagedBackup({ files }: Environment, dataDir: string): boolean {
-  if (!files.exists(join(dataDir, UNFINISHED))) return files.exists(join(dataDir, STAGED));
+export function hasStagedBackup(environment: Environment, dataDir: string): boolean {
+  throwIfRestoreIsUnfinished(environment, dataDir);
+  return environment.files.exists(join(dataDir, STAGED));
+}
+
+/** Throws InvalidOptionsError after a failed `restoreBackup`: a start would create an empty cluster. */
+export function throwIfRestoreIsUnfinished({ files }: Environment, dataDir: string): void {
+  if (!files.exists(join(dataDir, UNFINISHED))) return;
   throw invalidArgument(
-    `Cannot start in ${dataDir}: a restore into it has not finished. Wait for it, or restore the backup again.`,
+    `Cannot start in ${dataDir}: a restore into it has not finished. Wait for it, or restore the backup again. ` +
+      `To start without the backup, delete ${join(dataDir, UNFINISHED)}.`,
   );
 }
 

@@ -75,6 +75,8 @@ data:
         ;;
       *) refuse 'the argument must be new, join or restore.' ;;
     esac
+    # After a restore that has failed, new and join must be able to start.
+    rm -rf /data/member/restore.unfinished
     mkdir -p /data/member
     echo "export ID=$id PEERS='{$peers}' JOIN=$join" >/data/member/member.env.part
     sync /data/member/member.env.part

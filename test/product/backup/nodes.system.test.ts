@@ -1,6 +1,6 @@
 /** Backups of nodes, and new clusters from them. */
 
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
@@ -199,7 +199,7 @@ describe('backUp', () => {
 });
 
 describe('restoreBackup', () => {
-  it('refuses a file with any changed byte, or any other end, and writes nothing', async () => {
+  it('refuses a file with any changed byte, or any other end, and copies nothing', async () => {
     const file = await backupOf(await singleNode());
     const [bytes, dataDir] = [readFileSync(file), join(newDirectory(), 'new')];
 
@@ -209,7 +209,28 @@ describe('restoreBackup', () => {
         await expect(restoreBackup(file, dataDir)).rejects.toMatchObject({ name: 'BackupFileError' });
       }
 
-    expect(existsSync(dataDir)).toBe(false);
+    expect(readdirSync(dataDir, { recursive: true })).toEqual(['restore.unfinished']);
+  });
+
+  it('that has failed keeps nodes and hosts from founding an empty cluster, until it is repeated', async () => {
+    const [file, cluster] = [await backupOf(await singleNode()), await LibraryCluster.prepare('new')];
+
+    await expect(restoreBackup(`${file}.typo`, cluster.dataDirOf('new'))).rejects.toThrow('ENOENT');
+
+    await expect(cluster.node('new')).rejects.toThrow('restore the backup again');
+    await expect(cluster.host('new')).rejects.toThrow('restore the backup again');
+    await restoreBackup(file, cluster.dataDirOf('new'));
+    await cluster.node('new', { stateMachine: newCounter() });
+  });
+
+  it('that has failed leaves the directory of a member as it is', async () => {
+    const cluster = await LibraryCluster.prepare('old');
+    await (await cluster.node('old')).stop();
+    const before = readdirSync(cluster.dataDirOf('old'));
+
+    await expect(restoreBackup(newFile(), cluster.dataDirOf('old'))).rejects.toThrow();
+
+    expect(readdirSync(cluster.dataDirOf('old'))).toEqual(before);
   });
 
   it('refuses a directory with data or with another backup, and two backups of nodes', async () => {

@@ -220,7 +220,8 @@ async function loseTwoVolumes(shop: Shop): Promise<void> {
     expect(shop.setUp('shop-2', 'new', 'member')).rejects.toThrow('its volume has a member'),
   ]);
   expect(lost.map((pod) => pods.current(pod).container.name)).toEqual(['setup', 'setup']);
-  expect(lost.flatMap((pod) => readdirSync(pods.volume(`data-${pod}`)))).toEqual([]);
+  const left = lost.map((pod) => readdirSync(pods.volume(`data-${pod}`), { recursive: true }));
+  expect(left).toEqual([['member', 'member/restore.unfinished'], []]);
 }
 
 test('the budget and the Services select only members, and all pods start at once', async () => {

@@ -13,7 +13,7 @@ import {
   type StoredItem,
 } from './backup-file.ts';
 import { type GroupHeader, labelOf } from './backup-headers.ts';
-import { firstHeaders, isSaved, mixtureIn, newestCopy } from './combine-files.ts';
+import { firstHeaders, isSaved, mixtureIn, newestCopy, withoutDeleted } from './combine-files.ts';
 import type { KeptFile } from './kept-files.ts';
 import { ancestorsAfter, latestHistory, markOf } from './lineage.ts';
 import { checkFiles, type RestoreTableOptions, sourcesOf, type TableSources } from './restore-table.ts';
@@ -98,7 +98,11 @@ export async function readBackup(
       'Cannot combine these backups: they are not from the hosts of one cluster. Pass a single backup.',
     );
   const copies = stored.filter((item): item is StoredItem<GroupHeader> => 'group' in item.header);
-  const copiesOf = (group: string) => copies.filter(({ header }) => header.group === group);
+  const copiesOf = (group: string) =>
+    withoutDeleted(
+      copies.filter(({ header }) => header.group === group),
+      stored,
+    );
   const groups = new Map(copies.map(({ header: { group } }) => [group, newestCopy(copiesOf(group), stored)]));
   const names = new Set(stored.flatMap(({ header }) => ('name' in header ? [header.name] : [])));
   // Without any name, `sourcesOf` explains why these shards cannot be used.

@@ -93,6 +93,19 @@ export function mixtureIn(items: readonly StoredItem[]): string | null {
 export const headerOfFile = ({ file }: Pick<StoredItem, 'file'>, all: readonly StoredItem[]) =>
   defined(all.find((item) => item.file === file)).header;
 
+/** Leaves out the copies of a group that was deleted, if another group has taken its name. */
+export function withoutDeleted(copies: readonly StoredItem<GroupHeader>[], all: readonly StoredItem[]) {
+  const ids = all.flatMap(({ header }) => ('member' in header ? (header.deleted ?? []) : []));
+  const deleted = copies.flatMap(({ header: { history } }) =>
+    history && ids.includes(history.id) ? history : [],
+  );
+  const others = copies.filter(
+    ({ header: { history } }) =>
+      !history || !deleted.some((each) => each.id === history.id || descendsFrom(each, history.id)),
+  );
+  return others.length > 0 ? others : copies;
+}
+
 /** Chooses among the copies of a group. */
 export function newestCopy(copies: readonly StoredItem<GroupHeader>[], all: readonly StoredItem[]) {
   const ofCluster = ofLatestHistory(copies, (copy) => markOf(headerOfFile(copy, all)));

@@ -1,4 +1,4 @@
-/** Checks that a backup is a consistent cut: with a write, it has all that were acknowledged before it began. */
+/** Checks that a backup is a consistent cut: with a write, it has all that were acknowledged earlier. */
 
 import { readBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { BackupReader } from '../../../runtime/node/backup/backup-file.ts';
@@ -49,7 +49,7 @@ export class ChainedWrites {
   }
 }
 
-/** Finds the markers in each item of the file. Snapshots store keys as they are, so it need not parse them. */
+/** Finds the markers in each item of the file. Snapshots store keys verbatim, so it need not parse them. */
 async function readMarkers(bytes: Buffer) {
   const file = readerOfFile(bytes);
   const { groups, tables, warnings } = await readBackup([file], {});

@@ -101,7 +101,7 @@ export class HostsBackup {
     return Promise.all([backup, program.member instanceof RaftHost && this.#writeChain(backup)]);
   }
 
-  /** Until the backup ends, writes through any host to its groups and to the table, one key after the other. */
+  /** Until the backup ends, writes one key after the other, to the table or a group of any host. */
   async #writeChain(backup: Promise<unknown>): Promise<void> {
     const random = this.#random;
     let isOver = this.check.backup !== null;

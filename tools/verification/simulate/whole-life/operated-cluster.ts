@@ -17,7 +17,7 @@ export interface BackupFile {
   readonly bytes: Buffer;
 }
 
-/** After a fault, it takes this long until all hosts are connected again, and have told each other their news. */
+/** The time after a fault until all hosts are connected again, and have exchanged what they know. */
 const RECOVERY_TICKS = 10_000;
 
 export const idsOf = (machines: readonly MemberMachine[]) => machines.map(({ id }) => id);

@@ -63,7 +63,7 @@ function placementOf(cluster: Cluster, group: Group, ids: readonly string[]): Pl
   return { group, voters: remaining.length > 0 ? remaining : ids.slice(0, 1), isUndecided: true };
 }
 
-/** The operator gives an undecided group as many voters as it had. Programs that list it all become voters. */
+/** An undecided group gets as many voters as it had, or all hosts if their programs open what is listed. */
 function addGroup(cluster: Cluster, placement: Placement, candidates: readonly string[]): void {
   const { group: old, voters, learners = [], isUndecided } = placement;
   const voterCount = cluster.operator.plan.listsGroups ? candidates.length : old.voters.length;

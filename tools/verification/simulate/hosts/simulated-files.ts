@@ -1,6 +1,6 @@
 /** The files of a machine. Syncs take time, calls can fail, and a power loss drops unsynced data. */
 
-import { dirname, parse, resolve } from 'node:path';
+import { basename, dirname, parse, resolve } from 'node:path';
 import { SECTOR_BYTES } from '../../../../runtime/node/storage/sectors.ts';
 import type { BackupFiles } from '../../../../runtime/node/system/environment.ts';
 import { failure, type MemoryFile, MemoryFiles } from '../../../../runtime/node/testing/memory-files.ts';
@@ -90,6 +90,9 @@ export class SimulatedFiles extends MemoryFiles {
 
   override list(directory: string): string[] {
     this.#mayFail('EMFILE', directory);
+    // The root has no entry of its own. A backup lists it to find the other jobs on its path.
+    if (directory === parse(directory).root)
+      return [...this.names.keys()].flatMap((path) => (dirname(path) === directory ? basename(path) : []));
     this.named(directory);
     return super.list(directory);
   }

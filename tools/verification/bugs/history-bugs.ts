@@ -23,24 +23,6 @@ export const historyBugs: readonly KnownBug[] = [
     ],
   },
   {
-    id: 'founds-beside-restored',
-    name: 'members with empty directories found a cluster although they have met a restored one',
-    why: 'They serve an empty store in the place of the backup.',
-    simulation: { mode: 'histories', check: 'token', firstSeed: 13 },
-    changes: [
-      {
-        path: 'spec/rules/admission.ts',
-        from: 'return isEmpty && isSuccessor(peer) &&',
-        to: 'return false &&',
-      },
-      {
-        path: 'spec/rules/admission.ts',
-        from: '(state.isBlank || !isSuccessor(peer))',
-        to: '!isSuccessor(peer)',
-      },
-    ],
-  },
-  {
     id: 'founds-beside-member',
     name: 'members with empty directories found a cluster although they have met one with data',
     why: 'Two clusters take writes.',

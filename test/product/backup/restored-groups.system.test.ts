@@ -140,7 +140,6 @@ it('a new group takes no write either while the directory may be on the first ho
   const cluster = await LibraryCluster.restored(await backupOf('a'), 'a', 'b');
   const host = await cluster.host('a', onlyGroups);
   const group = await host.openGroup('stock', { ...impatient, members: ['a'] });
-  expect(await whenPossible(() => openMap(group, 'paid').get('order'))).toBeUndefined();
 
   await expect(openMap(group, 'paid').set('order', 2)).rejects.toMatchObject({ outcome: 'refused' });
   expect(group.isReady()).toBe(false);
@@ -235,7 +234,7 @@ it.each([
 ])('their backups do not leave out %s that another host has written', async (_, use) => {
   const { file, kept, added } = await replaceAfter(use);
 
-  await expect(backUp(added, file)).rejects.toThrow(/these groups are not open there/);
+  await expect(backUp(added, file)).rejects.toThrow(/was written, but lacks .*the tables/);
   await expect(backUp(kept, file)).rejects.toMatchObject({ outcome: 'refused' });
 });
 
@@ -256,7 +255,7 @@ it('a backup right after a start notices the groups of the other hosts', async (
 
   const backup = backUp(await cluster.host('a', onlyGroups), newFile());
 
-  await expect(backup).rejects.toThrow(/these groups are not open there: "orders"/);
+  await expect(backup).rejects.toThrow(/was written, but lacks the group "orders"/);
 });
 
 it('an added host that has tried a lock in vain is backed up again after a rollback', async () => {

@@ -155,7 +155,7 @@ it('a group on other hosts is not left out silently, and their backups can be co
   await whenPossible(() => openMap(h1, 'settings').get('colour'));
   const files = [newFile(), newFile()] as const;
 
-  await expect(backUp(h1, files[0])).rejects.toThrow('these groups are not open there: "own"');
+  await expect(backUp(h1, files[0])).rejects.toThrow('was written, but lacks the group "own"');
   await whenPossible(() => backUp(h1, files[0], { allowMissing: true }));
   await expect(restoreBackup(files[0], newDirectory())).rejects.toThrow('the backup lacks the group "own"');
   await whenPossible(() => backUp(h2, files[1]));
@@ -163,19 +163,6 @@ it('a group on other hosts is not left out silently, and their backups can be co
 
   const restored = await (again as RaftHost).openGroup('own', { members: ['h2'] });
   expect(await whenPossible(() => openMap(restored, 'notes').get('key'))).toBe('value');
-});
-
-it('a backup is refused if a host is lost before it has listed its groups', async () => {
-  const [h1, h2] = (await (await LibraryCluster.prepare('h1', 'h2')).hosts()) as [RaftHost, RaftHost];
-  await h2.openGroup('own', { members: ['h2'] });
-  await whenPossible(() => openMap(h1, 'settings').set('colour', 'green'));
-
-  h2.links.calls.handle('groups', () => h2.close().then(() => new Uint8Array(0)));
-
-  await expect(backUp(h1, newFile())).rejects.toMatchObject({
-    name: 'NotLeaderError',
-    message: expect.stringContaining('h2 was connected, but has not listed its groups'),
-  });
 });
 
 it('the directory of one survivor restores everything but a byte-level state machine, which is named', async () => {

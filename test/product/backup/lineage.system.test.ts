@@ -105,7 +105,7 @@ describe('a backup', () => {
     const host = await (await LibraryCluster.prepare('a')).host('a');
     await whenPossible(() => restoreTable(host, 'orders', [file]));
 
-    expect(await backUpTable(await ordersOf(host), file)).toEqual({ keys: 1 });
+    expect(await backUpTable(await ordersOf(host), file)).toEqual({ keys: 1, warnings: [] });
   });
 
   it('of a table that was left out of a restore is not replaced by the empty one', async () => {
@@ -148,7 +148,7 @@ describe('a backup', () => {
     await dropTable(host, 'orders');
     await restoreTable(host, 'orders', [file]);
 
-    expect(await backUpTable(await ordersOf(host), file)).toEqual({ keys: 1 });
+    expect(await backUpTable(await ordersOf(host), file)).toEqual({ keys: 1, warnings: [] });
   });
 
   it('goes on after forceNewCluster', async () => {

@@ -1,0 +1,186 @@
+/** Every host knows every group, so a name is founded once. */
+
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
+import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import type { RaftNode } from '../../../runtime/member/raft-node.ts';
+import { backUp } from '../../../runtime/node/backup/back-up.ts';
+import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
+import { removeHost } from '../../../runtime/tables/host-operations.ts';
+import { LibraryCluster, newCounter, newFile } from '../../product/backup/library-cluster.ts';
+import { whenPossible } from './opened-hosts.ts';
+
+const onlyGroups = { machines: undefined, clients: undefined } as never;
+const write = (group: RaftNode) => whenPossible(() => openMap(group, 'orders').set('1', 'paid'));
+const read = (group: RaftNode) => whenPossible(() => openMap(group, 'orders').get('1'));
+const namesOn = ({ knownGroups }: RaftHost) => knownGroups.groups.map(({ name }) => name);
+
+async function threeHosts(options = onlyGroups) {
+  const cluster = await LibraryCluster.prepare('a', 'b', 'c');
+  const start = (id: string, more = {}) => cluster.host(id, { ...(options as object), ...more });
+  const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
+  await expect.poll(() => [a, b, c].flatMap(({ knownGroups }) => knownGroups.strangers)).toEqual([]);
+  return { cluster, start, a, b, c };
+}
+
+it('a host that is no member cannot open a group, even after a restart while its hosts are down', async () => {
+  const { start, a, b, c } = await threeHosts();
+  await write(await c.openGroup('audit', { members: ['c'] }));
+  await expect.poll(() => a.knownGroups.groupsNamed('audit')[0]?.isFounded).toBe(true);
+  await Promise.all([a, b, c].map((host) => host.close()));
+
+  const again = await start('a');
+
+  await expect(again.openGroup('audit')).rejects.toThrow('it exists on c, and a is not a member');
+  expect(again.groupNames).toEqual([]);
+});
+
+it('added hosts that have not met the cluster found nothing, and can join the group later', async () => {
+  const cluster = await LibraryCluster.prepare('a');
+  const first = await cluster.host('a', onlyGroups);
+  await write(await first.openGroup('orders'));
+  await first.close();
+  const peers = Object.fromEntries(['a', 'b', 'c'].map((id) => [id, cluster.addressOf(id)]));
+  const added = await Promise.all(
+    ['b', 'c'].map((id) => cluster.host(id, { ...(onlyGroups as object), peers })),
+  );
+  const failures: string[] = [];
+  const options = {
+    requestLimits: { requestTimeoutMs: 1000 },
+    onFailure: (error: Error) => failures.push(error.message),
+  };
+  const [copy] = await Promise.all(added.map((host) => host.openGroup('orders', options)));
+  await expect(openMap(copy as RaftNode, 'orders').get('1')).rejects.toThrow(
+    /confirmed that its name is free, and a/,
+  );
+
+  const real = await (await cluster.host('a', onlyGroups)).openGroup('orders');
+
+  await expect.poll(() => failures).toEqual(added.map(() => expect.stringContaining('it exists on a')));
+  await expect.poll(() => added.flatMap(({ groupNames }) => groupNames)).toEqual([]);
+  await whenPossible(() => real.reconfigure([{ kind: 'addLearner', id: 'b', address: peers.b ?? '' }]));
+  expect(await read(await (added[0] as RaftHost).openGroup('orders', { joinExisting: true }))).toBe('paid');
+});
+
+it('of hosts that found one name with other members at once, at most one succeeds', async () => {
+  const { a, b, c } = await threeHosts();
+  const names = Array.from({ length: 30 }, (_, at) => `group ${at}`);
+
+  const counts = names.map(async (name) => {
+    const opened = [a, b, c].map((host) => host.openGroup(name, { members: [host.id] }).then(write));
+    return (await Promise.allSettled(opened)).filter(({ status }) => status === 'fulfilled').length;
+  });
+
+  expect(Math.max(...(await Promise.all(counts)))).toBeLessThanOrEqual(1);
+});
+
+it('a group is founded while one host is down, which learns of it from a third', async () => {
+  const { start, a, c } = await threeHosts();
+  await c.close();
+  await write(await a.openGroup('audit', { members: ['a'] }));
+  await a.close();
+
+  const again = await start('c');
+
+  await expect.poll(() => namesOn(again)).toEqual(['audit']);
+});
+
+it('a host that knows only one of the others founds a group through it', async () => {
+  const { cluster, start, b } = await threeHosts();
+  const peers = { a: cluster.addressOf('a'), d: cluster.addressOf('d') };
+
+  const added = await start('d', { peers });
+  await write(await added.openGroup('audit', { members: ['d'] }));
+
+  await expect.poll(() => namesOn(b)).toEqual(['audit']);
+  expect(await backUp(added, newFile())).toMatchObject({ missing: [] });
+});
+
+it('a group that could never get a leader is refused with the reason', async () => {
+  const { a, b, c } = await threeHosts();
+  await Promise.all([a, b].map((host) => host.openGroup('gone').then(write)));
+  for (const host of [a, b]) await host.removeGroup('gone');
+
+  await expect(c.openGroup('gone')).rejects.toThrow('it was deleted');
+  await expect(a.openGroup('other', { members: ['b'] })).rejects.toThrow('a is not among its members');
+  await expect(a.openGroup('other', { members: ['a', 'x'] })).rejects.toThrow('no majority without x');
+  await write(await c.openGroup('gone', { members: ['c'] }));
+  await write(await a.openGroup('other', { members: ['a'] }));
+});
+
+it('a group refuses another kind of state machine, on a host with its data and on a new member', async () => {
+  const { start, a, b, c } = await threeHosts();
+  const open = (host: RaftHost) => host.openGroup('count', { stateMachine: newCounter() });
+  const [group] = await Promise.all([open(a), open(b)]);
+  await whenPossible(() => group.propose(Buffer.of(1)));
+  await a.close();
+  const again = await start('a');
+  await expect
+    .poll(() => c.knownGroups.records.named('count').map(({ machine }) => machine))
+    .not.toContain(null);
+
+  for (const host of [again, c]) {
+    const opening = host.openGroup('count', { stateMachine: new SessionMachine(newCounter()) });
+    await expect(opening).rejects.toThrow('a plain state machine');
+    await open(host);
+  }
+});
+
+it('a group whose host is gone is missing from backups until it is given up', async () => {
+  const { start, a, c } = await threeHosts();
+  await write(await a.openGroup('orders', { members: ['a'] }));
+  await write(await c.openGroup('audit', { members: ['c'] }));
+  await expect(a.removeGroup('audit', { allowDataLoss: true })).rejects.toThrow(
+    'it is on c, which is running',
+  );
+  await c.close();
+  await expect(backUp(a, newFile())).rejects.toMatchObject({
+    name: 'IncompleteBackupError',
+    result: { missing: ['the group "audit"'], items: [{ item: 'the group "orders"' }] },
+  });
+
+  await a.removeGroup('audit', { allowDataLoss: true });
+
+  expect(await backUp(a, newFile())).toMatchObject({ missing: [] });
+  const returned = await start('c');
+  await expect.poll(() => namesOn(returned)).toEqual(['orders']);
+  await expect(returned.openGroup('audit')).rejects.toThrow('it was given up on a');
+});
+
+it('a backup says so if too few hosts respond to know all groups', async () => {
+  const { a, b, c } = await threeHosts();
+  await write(await a.openGroup('orders', { members: ['a'] }));
+  await Promise.all([b.close(), c.close()]);
+
+  await expect(backUp(a, newFile())).rejects.toThrow('lacks any group that only b, c can tell of');
+});
+
+it('removeHost refuses a host that has the only replica of a group', async () => {
+  const { a, c } = await threeHosts({} as never);
+  await write(await c.openGroup('audit', { members: ['c'] }));
+  await whenPossible(() => openMap(a, 'settings').set('colour', 'green'));
+  await c.close();
+
+  await expect.poll(() => removeHost(a, 'c').catch(String)).toContain('the group "audit" has no majority');
+});
+
+it.each([
+  ['torn', (path: string) => appendFileSync(path, '0badc0de{"host"')],
+  [
+    'damaged',
+    (path: string) => writeFileSync(path, readFileSync(path, 'utf8').replace('"audit"', '"audix"')),
+  ],
+  ['lost', rmSync],
+])('a host whose records are %s gets them back', async (_, harm) => {
+  const { cluster, start, a, c } = await threeHosts();
+  await write(await c.openGroup('audit', { members: ['c'] }));
+  await expect.poll(() => namesOn(a)).toEqual(['audit']);
+  await a.close();
+
+  harm(join(cluster.dataDirOf('a'), 'groups.log'));
+  const again = await start('a');
+
+  await expect.poll(() => namesOn(again)).toEqual(['audit']);
+});

@@ -12,8 +12,15 @@ import {
   replaceBackup,
   type StoredItem,
 } from './backup-file.ts';
-import { type GroupHeader, labelOf } from './backup-headers.ts';
-import { firstHeaders, isSaved, mixtureIn, newestCopy, withoutDeleted } from './combine-files.ts';
+import { type GroupHeader, labelOf, type Manifest } from './backup-headers.ts';
+import {
+  firstHeaders,
+  headerOfFile,
+  isSaved,
+  mixtureIn,
+  newestCopy,
+  withoutDeleted,
+} from './combine-files.ts';
 import type { KeptFile } from './kept-files.ts';
 import { ancestorsAfter, latestHistory, markOf } from './lineage.ts';
 import { checkFiles, type RestoreTableOptions, sourcesOf, type TableSources } from './restore-table.ts';
@@ -89,14 +96,7 @@ export async function readBackup(
   const stored = await checkFiles(readers, options);
   const manifests = stored.flatMap(({ header }) => ('member' in header ? [header] : []));
   const [first] = manifests;
-  if (
-    manifests.some(
-      (each) => each !== first && (each.cluster === undefined || each.cluster !== first?.cluster),
-    )
-  )
-    throw invalidArgument(
-      'Cannot combine these backups: they are not from the hosts of one cluster. Pass a single backup.',
-    );
+  checkOneCluster(manifests);
   const copies = stored.filter((item): item is StoredItem<GroupHeader> => 'group' in item.header);
   const copiesOf = (group: string) =>
     withoutDeleted(
@@ -115,6 +115,7 @@ export async function readBackup(
     .filter((item) => ('name' in item ? !names.has(item.name) : !hasGroup(item.group)));
   const lacking = [
     ...new Set(missing.map(labelOf)),
+    ...[...groups.keys()].flatMap((group) => unsavedReplicaOf(group, copiesOf(group), stored)),
     ...tables.flatMap(({ header, missing }) =>
       missing.length > 0 ? [`key ranges of ${labelOf(header)}`] : [],
     ),
@@ -139,6 +140,20 @@ export async function readBackup(
     warnings: warningsOf(stored, [...groups.values()], tables),
     digest: createHash('sha256').update(description.join()).digest('hex'),
   };
+}
+
+function checkOneCluster([first, ...others]: readonly Manifest[]): void {
+  if (others.every(({ cluster }) => cluster !== undefined && cluster === first?.cluster)) return;
+  throw invalidArgument(
+    'Cannot combine these backups: they are not from the hosts of one cluster. Pass a single backup.',
+  );
+}
+
+/** A backup must not stand in for newer data that the operator can still save. */
+function unsavedReplicaOf(group: string, copies: readonly StoredItem[], stored: readonly StoredItem[]) {
+  const isUnread = stored.some(({ header }) => 'member' in header && header.unread?.includes(group));
+  if (!isUnread || copies.some((copy) => isSaved(headerOfFile(copy, stored)))) return [];
+  return `the surviving replica of ${labelOf({ group })} (run tables save again with --machines)`;
 }
 
 /** No host knows all groups, so the saved files cannot name one that only lost hosts had. */

@@ -44,6 +44,8 @@ export interface Manifest {
   readonly directory?: Mark | null;
   /** True if the file was saved from a stopped host, so that `createdMs` says nothing about its data. */
   readonly isSaved?: boolean;
+  /** Only with `isSaved`: the missing groups whose replicas are intact, but need the application's code. */
+  readonly unread?: readonly string[];
 }
 
 /** The name of a group or of a table. */

@@ -1,16 +1,20 @@
 /** Rebuilds the state of a replica from the data directory of a stopped host. */
 
-import { type NodeId, savedConfigurations } from '../../../generated/vocabulary.ts';
-import { defined } from '../../base/assert.ts';
+import { type LogEntry, type NodeId, savedConfigurations } from '../../../generated/vocabulary.ts';
 import { DamagedSnapshotError } from '../../base/errors.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
 import { handlersOf } from '../../member/machines/define-machine.ts';
 import type { MachineDefinition } from '../../member/machines/machine-signatures.ts';
 import { NodeMachine } from '../../member/node-machine.ts';
 import { absentMachine } from '../../raft/absent-machine.ts';
-import { restoreStateMachine } from '../../raft/effects/guarded-snapshots.ts';
+import { restoreStateMachine, takeSnapshot } from '../../raft/effects/guarded-snapshots.ts';
 import { raisesVersion } from '../../raft/machine-version.ts';
-import type { SnapshotSource } from '../../raft/state-machine.ts';
+import {
+  isSlicedWork,
+  type SlicedWork,
+  type SnapshotSource,
+  type StateMachine,
+} from '../../raft/state-machine.ts';
 import { DamagedStorageError } from '../../raft/storage/storage-errors.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../../store/page-query.ts';
 import type { RangeRequest } from '../../store/requests.ts';
@@ -42,25 +46,27 @@ export interface Replica extends Pick<GroupHeader, 'term' | 'index'> {
 export function replay(
   { environment, dataDir, identity, log, machines = [] }: StoppedReplicas,
   name: string,
+  machine: StateMachine = absentMachine,
 ): Promise<Replica> {
   return readGroup(environment.files, { directory: dataDir, identity, log, name }, async (storage) => {
     const stateMachine = new NodeMachine(
-      absentMachine,
+      machine,
       { nowMs: () => 0, defer: (work) => work() },
       TABLE_VERSION,
       {
         handlers: handlersOf(machines, 1),
       },
     );
+    if (stateMachine.snapshot === undefined) throw new Error('the machine lacks snapshot() or restore()');
     const { snapshot, log: entries } = storage.image;
     const id = identity.nodeId as NodeId;
     if (snapshot !== null)
       await restoreStateMachine({ id, storage, clock: environment.clock, stateMachine }, snapshot);
+    stateMachine.checkStart(storage.image, () => {});
     let last = { term: snapshot?.lastIncludedTerm ?? 0, index: snapshot?.lastIncludedIndex ?? 0 };
     for (const entry of entries) {
       if (entry.index <= last.index) continue;
-      if (raisesVersion(entry)) stateMachine.applyVersion(entry.command);
-      if (entry.kind === 'command') stateMachine.apply(entry.command);
+      applyEntry(stateMachine, entry);
       last = entry;
     }
     const {
@@ -73,9 +79,19 @@ export function replay(
       index: last.index,
       members: { voters, learners, futureVoters },
       read: (request) => decodeResult(stateMachine.localStore.query(encodePage(request, DEFAULT_PAGE_BYTES))),
-      snapshot: defined(stateMachine.snapshot),
+      snapshot: () => takeSnapshot(stateMachine, { time: (_call, run) => run() }),
     };
   });
+}
+
+function applyEntry(machine: NodeMachine, entry: LogEntry): void {
+  if (raisesVersion(entry)) machine.applyVersion(entry.command);
+  if (entry.kind !== 'command') return;
+  const begun = machine.applyInSlices(entry.command);
+  let response = isSlicedWork(begun) ? null : begun;
+  while (response === null) response = (begun as SlicedWork).next();
+  // This throws if the log has sessions, and the machine has none.
+  machine.misreadingOf(entry.command, response);
 }
 
 export const isDamage = (cause: unknown) =>

@@ -23,14 +23,27 @@ export async function loadStateMachine(url: string): Promise<StateMachine> {
   );
 }
 
+/** The typed machines of these modules, and the state machines of groups. Rejects like `loadMachines`. */
+export async function loadMachinesOfHost(urls: readonly string[]) {
+  const machines: MachineDefinition[] = [];
+  const factories: ((group: string) => StateMachine | undefined)[] = [];
+  for (const url of urls) {
+    const { stateMachineOf } = Object(await importModule(url));
+    const hasFactory = typeof stateMachineOf === 'function';
+    if (hasFactory) factories.push(stateMachineOf);
+    machines.push(...(await loadMachines(url, hasFactory)));
+  }
+  return { machines, stateMachineOf: (group: string) => factories.map((each) => each(group)).find(Boolean) };
+}
+
 /** Rejects with InvalidOptionsError. */
-export async function loadMachines(url: string): Promise<readonly MachineDefinition[]> {
+export async function loadMachines(url: string, mayHaveNone = false): Promise<readonly MachineDefinition[]> {
   const exported = Object.values(await importModule(url));
   // The exports of a CommonJS module may be visible only as properties of its default export.
   const machines = new Set(
     exported.flatMap((value) => [value, ...Object.values(Object(value))]).filter(isMachine),
   );
-  if (machines.size > 0) return [...machines];
+  if (machines.size > 0 || mayHaveNone) return [...machines];
   throw new InvalidOptionsError(
     `Cannot use ${url} in machines: it exports no result of defineMachine(). Export one.`,
   );

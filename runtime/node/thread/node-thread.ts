@@ -26,7 +26,7 @@ function node(): RaftNode {
 async function open({ options, stateMachine, machines, handlesPeerQueries }: ThreadStart): Promise<void> {
   openedNode = await openNode({
     ...options,
-    machines: (await Promise.all(machines.map(loadMachines))).flat(),
+    machines: (await Promise.all(machines.map((url) => loadMachines(url)))).flat(),
     ...(stateMachine === null ? {} : { stateMachine: await loadStateMachine(stateMachine) }),
     ...(handlesPeerQueries ? { onPeerQuery: (query) => application.call('onPeerQuery', query) } : {}),
     onLeader: (leaderId) => application.notify('onLeader', leaderId),

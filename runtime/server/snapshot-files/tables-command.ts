@@ -27,7 +27,7 @@ function saveCommand(): Command {
         'one with maps, typed machines and groups.',
     )
     .requiredOption('--data-dir <path>', 'the directory of the stopped host')
-    .option('--machines <modules...>', 'the modules that export the typed machines, for cluster version 4')
+    .option('--machines <modules...>', 'modules that export stateMachineOf(group), or typed machines')
     .exitOverride()
     .action(save);
 }
@@ -35,10 +35,10 @@ function saveCommand(): Command {
 async function save(outputDir: string, { dataDir, machines: modules = [] }: SaveFlags): Promise<void> {
   const { saveTables } = await loadForCommand(() => import('../../node/backup/save-tables.ts'));
   const { keptLines } = await loadForCommand(() => import('../../node/backup/kept-files.ts'));
-  const { loadMachines } = await loadForCommand(() => import('../../node/open/load-machines.ts'));
-  const machines = (await Promise.all(modules.map((path) => loadMachines(pathToFileURL(path).href)))).flat();
+  const { loadMachinesOfHost } = await loadForCommand(() => import('../../node/open/load-machines.ts'));
+  const code = await loadMachinesOfHost(modules.map((path) => pathToFileURL(path).href));
   const onProgress = (line: string) => say(visibleText(line));
-  const { tables, restoring, groups } = await saveTables({ dataDir, outputDir, machines, onProgress }).catch(
+  const { tables, restoring, groups } = await saveTables({ dataDir, outputDir, ...code, onProgress }).catch(
     (thrown) => {
       throw explainFailure(thrown, dataDir);
     },

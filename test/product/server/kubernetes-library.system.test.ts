@@ -2,8 +2,10 @@
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
+import { openNode } from '../../../runtime/node/open/open-node.ts';
 import { repository } from '../../../tools/build/repository.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { compilePrograms, programsIn } from '../packaging/documented-programs.ts';
@@ -171,6 +173,21 @@ onLinux('lost volumes never form an empty cluster, and a backup brings the data 
   expect(await shop.writes()).toBe(saved + later);
 });
 
+onLinux('the backup of a cluster that has begun anew is not restored by mistake', async () => {
+  const shop = await Shop.install();
+  await shop.voters();
+  const earlier = await openNode({ dataDir: newDirectory() });
+  onTestFinished(() => earlier.stop());
+  await backUp(earlier, join(shop.pods.volume('shop-backups'), 'shop-20010101T030000Z.backup'));
+  await shop.follow('Back up');
+  const written = await shop.write();
+
+  const output = await shop.follow('Restore').catch(String);
+
+  expect(output).toMatch(/shop-20010101T030000Z\.backup.*history.*of several histories/s);
+  expect(await shop.writes()).toBe(written);
+});
+
 async function backUpBesideOldFiles(shop: Shop): Promise<void> {
   const old = Array.from({ length: 15 }, (_, day) => `shop-200101${day + 10}T030000Z.backup`);
   for (const name of [...old, `${old[0]}.0badf00d.part`])
@@ -203,7 +220,8 @@ async function loseTwoVolumes(shop: Shop): Promise<void> {
     expect(shop.setUp('shop-2', 'new', 'member')).rejects.toThrow('its volume has a member'),
   ]);
   expect(lost.map((pod) => pods.current(pod).container.name)).toEqual(['setup', 'setup']);
-  expect(lost.flatMap((pod) => readdirSync(pods.volume(`data-${pod}`)))).toEqual([]);
+  const left = lost.map((pod) => readdirSync(pods.volume(`data-${pod}`), { recursive: true }));
+  expect(left).toEqual([['member', 'member/restore.unfinished'], []]);
 }
 
 test('the budget and the Services select only members, and all pods start at once', async () => {

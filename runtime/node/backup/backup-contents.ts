@@ -185,7 +185,7 @@ function unsavedReplicaOf(group: string, copies: readonly StoredItem[], stored: 
   return `the surviving replica of ${labelOf({ group })} (run tables save again with --machines)`;
 }
 
-/** No host knows all groups, so the saved files cannot name one that only lost hosts had. */
+/** A host of an earlier release knows only its own groups, so its files cannot name those of lost hosts. */
 function warningsOf(
   stored: readonly StoredItem[],
   groups: readonly StoredItem<GroupHeader>[],
@@ -202,6 +202,7 @@ function warningsOf(
     ];
     return labels.length === 0 ? [] : `Only as recent as the backup ${file.path}: ${labels.join(', ')}.`;
   });
+  if (stored.some(({ header }) => isSaved(header) && 'deleted' in header)) return uses;
   const unknown = 'A group that ran only on lost hosts is not among these, and cannot be named';
   const hasBackup = backups.some(({ header }) => 'member' in header);
   return [hasBackup ? `${unknown}, unless the backup has it.` : `${unknown}. Add your last backup.`, ...uses];

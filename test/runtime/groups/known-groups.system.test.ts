@@ -15,7 +15,7 @@ import { whenPossible } from './opened-hosts.ts';
 const onlyGroups = { machines: undefined, clients: undefined } as never;
 const write = (group: RaftNode) => whenPossible(() => openMap(group, 'orders').set('1', 'paid'));
 const read = (group: RaftNode) => whenPossible(() => openMap(group, 'orders').get('1'));
-const namesOn = ({ knownGroups }: RaftHost) => knownGroups.groups.map(({ name }) => name);
+const namesOn = ({ knownGroups }: RaftHost) => knownGroups.records.groups.map(({ name }) => name);
 
 async function threeHosts(options = onlyGroups) {
   const cluster = await LibraryCluster.prepare('a', 'b', 'c');

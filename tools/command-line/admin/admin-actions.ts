@@ -3,7 +3,7 @@
 import { NoLeaderError, RaftError } from '../../../runtime/base/errors.ts';
 import { messageOf } from '../../../runtime/base/value-kinds.ts';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
-import { checkBackup, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
+import { checkBackup, lackedGroupsText, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { datedFileOf, pruneDatedFiles } from '../../../runtime/node/backup/dated-files.ts';
 import { keptLines } from '../../../runtime/node/backup/kept-files.ts';
@@ -161,11 +161,14 @@ const actions = {
       return Promise.race([ask(flags, request, { progress: onStep, chunk }), interrupted]);
     };
     const contents = await saveBackup(systemEnvironment, file, download, { onProgress });
-    const lines = [...contentsLines(contents), '', ...keptLines(contents.kept), `Saved and checked ${file}.`];
-    if (keep === undefined) return { json: contents, lines };
+    const lack = flags.allowMissing === true ? null : lackedGroupsText(file, contents);
+    const hasFailed = lack !== null;
+    const result = lack ?? `Saved and checked ${file}.`;
+    const lines = [...contentsLines(contents), '', ...keptLines(contents.kept), result];
+    if (keep === undefined) return { json: contents, lines, hasFailed };
     outcome = 'is saved';
     const pruned = await Promise.race([pruneDatedFiles(systemEnvironment, path, file, keep), interrupted]);
-    return { json: { ...contents, file, ...pruned }, lines: [...lines, ...prunedLines(pruned)] };
+    return { json: { ...contents, file, ...pruned }, lines: [...lines, ...prunedLines(pruned)], hasFailed };
   },
 
   async verify([files]: [string[]]): Promise<Report> {

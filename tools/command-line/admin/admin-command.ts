@@ -38,7 +38,7 @@ export function adminCommand(end: (exitCode: number) => void): Command {
     'even if data has no quorum without it',
   );
   remote('backup <file>', 'Save everything that the running cluster stores, and check the file.')
-    .option('--allow-missing', 'even if some groups are not open on the host that responds')
+    .option('--allow-missing', 'exit with 0 even if the backup lacks some groups')
     .option('--keep <count>', 'add the date to the name, and delete older files beyond this count', countOf);
   local('verify <files...>', 'Check a backup, and list its contents.');
   local(

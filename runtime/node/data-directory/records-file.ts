@@ -5,11 +5,11 @@
 
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { GroupRecord } from '../../../groups/group-records.ts';
-import type { RecordFile } from '../../../groups/known-groups.ts';
-import type { Environment } from '../../system/environment.ts';
-import { writeAll } from '../../system/file-system.ts';
-import { replaceFile, replaceFileSync } from '../../system/replace-file.ts';
+import type { GroupRecord } from '../../groups/group-records.ts';
+import type { RecordFile } from '../../groups/known-groups.ts';
+import type { Environment } from '../system/environment.ts';
+import { writeAll } from '../system/file-system.ts';
+import { replaceFile, replaceFileSync } from '../system/replace-file.ts';
 
 const CHECKSUM_DIGITS = 8;
 
@@ -20,8 +20,9 @@ const linesOf = (records: readonly GroupRecord[]) =>
 export class RecordsFile implements RecordFile {
   readonly #files: Environment['files'];
   readonly #path: string;
-  /** The size of the intact lines. The next one overwrites what a crash has left behind them. */
+  /** The size of the intact lines. */
   #size = 0;
+  #isDamaged = false;
 
   constructor(files: Environment['files'], dataDir: string) {
     this.#files = files;
@@ -38,7 +39,7 @@ export class RecordsFile implements RecordFile {
       records.push(JSON.parse(json));
       this.#size += Buffer.byteLength(line);
     }
-    if (this.#size < Buffer.byteLength(text)) this.#files.truncate(this.#path, this.#size);
+    this.#isDamaged = this.#size < Buffer.byteLength(text);
     return records;
   }
 
@@ -49,8 +50,9 @@ export class RecordsFile implements RecordFile {
   }
 
   compact(records: readonly GroupRecord[]): void {
+    if (this.#isDamaged) this.#files.truncate(this.#path, this.#size);
     const text = linesOf(records);
-    if (2 * text.length >= this.#size) return;
+    if (2 * Buffer.byteLength(text) >= this.#size) return;
     try {
       replaceFileSync(this.#files, this.#path, text);
     } catch {

@@ -12,8 +12,15 @@ import {
   replaceBackup,
   type StoredItem,
 } from './backup-file.ts';
-import { type GroupHeader, labelOf } from './backup-headers.ts';
-import { firstHeaders, isSaved, mixtureIn, newestCopy, withoutDeleted } from './combine-files.ts';
+import { type GroupHeader, labelOf, type Manifest } from './backup-headers.ts';
+import {
+  firstHeaders,
+  headerOfFile,
+  isSaved,
+  mixtureIn,
+  newestCopy,
+  withoutDeleted,
+} from './combine-files.ts';
 import type { KeptFile } from './kept-files.ts';
 import { ancestorsAfter, latestHistory, markOf } from './lineage.ts';
 import { checkFiles, type RestoreTableOptions, sourcesOf, type TableSources } from './restore-table.ts';
@@ -106,14 +113,7 @@ export async function readBackup(
   const stored = await checkFiles(readers, options);
   const manifests = stored.flatMap(({ header }) => ('member' in header ? [header] : []));
   const [first] = manifests;
-  if (
-    manifests.some(
-      (each) => each !== first && (each.cluster === undefined || each.cluster !== first?.cluster),
-    )
-  )
-    throw invalidArgument(
-      'Cannot combine these backups: they are not from the hosts of one cluster. Pass a single backup.',
-    );
+  checkOneCluster(manifests);
   const copies = stored.filter((item): item is StoredItem<GroupHeader> => 'group' in item.header);
   const copiesOf = (group: string) =>
     withoutDeleted(
@@ -132,6 +132,7 @@ export async function readBackup(
     .filter((item) => ('name' in item ? !names.has(item.name) : !hasGroup(item.group)));
   const lacking = [
     ...new Set(missing.map(labelOf)),
+    ...[...groups.keys()].flatMap((group) => unsavedReplicaOf(group, copiesOf(group), stored)),
     ...tables.flatMap(({ header, missing }) =>
       missing.length > 0 ? [`key ranges of ${labelOf(header)}`] : [],
     ),
@@ -170,7 +171,21 @@ function isTorn(stored: readonly StoredItem[]): boolean {
   });
 }
 
-/** No host knows all groups, so the saved files cannot name one that only lost hosts had. */
+function checkOneCluster([first, ...others]: readonly Manifest[]): void {
+  if (others.every(({ cluster }) => cluster !== undefined && cluster === first?.cluster)) return;
+  throw invalidArgument(
+    'Cannot combine these backups: they are not from the hosts of one cluster. Pass a single backup.',
+  );
+}
+
+/** A backup must not stand in for newer data that the operator can still save. */
+function unsavedReplicaOf(group: string, copies: readonly StoredItem[], stored: readonly StoredItem[]) {
+  const isUnread = stored.some(({ header }) => 'member' in header && header.unread?.includes(group));
+  if (!isUnread || copies.some((copy) => isSaved(headerOfFile(copy, stored)))) return [];
+  return `the surviving replica of ${labelOf({ group })} (run tables save again with --machines)`;
+}
+
+/** A host of an earlier release knows only its own groups, so its files cannot name those of lost hosts. */
 function warningsOf(
   stored: readonly StoredItem[],
   groups: readonly StoredItem<GroupHeader>[],
@@ -187,6 +202,7 @@ function warningsOf(
     ];
     return labels.length === 0 ? [] : `Only as recent as the backup ${file.path}: ${labels.join(', ')}.`;
   });
+  if (stored.some(({ header }) => isSaved(header) && 'deleted' in header)) return uses;
   const unknown = 'A group that ran only on lost hosts is not among these, and cannot be named';
   const hasBackup = backups.some(({ header }) => 'member' in header);
   return [hasBackup ? `${unknown}, unless the backup has it.` : `${unknown}. Add your last backup.`, ...uses];

@@ -12,6 +12,7 @@ import { isRestoredMarker } from '../raft/restored-marker.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { RangeResult } from '../store/results.ts';
+import { serveGroupQuorums } from './group-quorums.ts';
 import { HostRemovedError } from './host-record.ts';
 import { HostTables, SHARD_GROUP_PREFIX, tablesOfHosts } from './host-tables.ts';
 import { areSameHosts } from './planner/shared-group.ts';
@@ -42,6 +43,7 @@ export class InternalGroups {
   constructor(host: RaftHost) {
     this.#host = host;
     const { links } = host;
+    serveGroupQuorums(host);
     links.calls.handle('invite', async (request) => this.#onInvitation(JSON.parse(textOfBytes(request))));
     links.calls.handle('removed', async () => {
       host.stopWith(new HostRemovedError(host.id));

@@ -271,7 +271,7 @@ it('the commands name a file that they keep, and what a recovery cannot know', a
 
   for (const text of [backup.text, stdout])
     expect(text).toMatch(/KEPT: .*backup\.kept-1-.* the group "audit"/);
-  for (const text of [stdout, restore.text]) expect(text).toContain('A group that ran only on lost hosts');
+  expect(restore.text).toMatch(/Only as recent as the backup .*the group "audit"/);
   expect([backup.code, restore.code]).toEqual([0, 0]);
 });
 

@@ -1,4 +1,4 @@
-/** The one rule by which old backups are deleted, whether they are kept files or dated ones. See README.md. */
+/** The rule by which old backups are deleted, both kept files and dated ones. See README.md. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../base/value-kinds.ts';

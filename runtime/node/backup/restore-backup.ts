@@ -67,8 +67,10 @@ export async function restoreBackupIn(
         'move the directory away, or name a new one.',
     );
   const failed = (cause: unknown) => {
-    const message = `Cannot copy the backup into ${dataDir}: ${messageOf(cause)}. Correct that, and try again.`;
-    throw new BackupFileError(message, { cause });
+    throw new BackupFileError(
+      `Cannot copy the backup into ${dataDir}: ${messageOf(cause)}. Correct that, and try again.`,
+      { cause },
+    );
   };
   await markUnfinished(environment, dataDir).catch(failed);
   const backup = await BackupReader.using(environment, paths, (readers) => readBackup(readers, options));
@@ -113,8 +115,8 @@ export function hasStagedBackup(environment: Environment, dataDir: string): bool
 export function throwIfRestoreIsUnfinished({ files }: Environment, dataDir: string): void {
   if (!files.exists(join(dataDir, UNFINISHED))) return;
   throw invalidArgument(
-    `Cannot start in ${dataDir}: a restore into it has not finished. Wait for it, or restore the backup again. ` +
-      `To start without the backup, delete ${join(dataDir, UNFINISHED)}.`,
+    `Cannot start in ${dataDir}: a restore into it has not finished. Wait for it, or restore the ` +
+      `backup again. To start without the backup, delete ${join(dataDir, UNFINISHED)}.`,
   );
 }
 

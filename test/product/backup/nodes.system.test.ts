@@ -212,7 +212,7 @@ describe('restoreBackup', () => {
     expect(readdirSync(dataDir, { recursive: true })).toEqual(['restore.unfinished']);
   });
 
-  it('that has failed keeps nodes and hosts from founding an empty cluster, until it is repeated', async () => {
+  it('that has failed keeps members from founding an empty cluster, until it is repeated', async () => {
     const [file, cluster] = [await backupOf(await singleNode()), await LibraryCluster.prepare('new')];
 
     await expect(restoreBackup(`${file}.typo`, cluster.dataDirOf('new'))).rejects.toThrow('ENOENT');

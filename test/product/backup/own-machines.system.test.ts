@@ -1,4 +1,4 @@
-/** A recovery takes a group with a `stateMachine` from the survivor, and never quietly from an older backup. */
+/** A recovery takes a group with a `stateMachine` from the survivor, and not quietly from a backup. */
 
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -207,7 +207,7 @@ describe('on nodes', () => {
   });
 });
 
-it('`backup --keep` rotates dated files, but retains the last one of a cluster that has lost its data', async () => {
+it('`backup --keep` rotates dated files, but retains the last one of a lost cluster', async () => {
   const directory = newDirectory();
   const pathOf = (day: number) => join(directory, `shop-2001010${day}T030000Z.backup`);
   const [lost, emptied] = [await withKeys('n1'), await withKeys('n1')];

@@ -1,4 +1,6 @@
-/** Holds back the new commands of a host's groups for a moment, so that a backup can read them all at once. */
+/**
+ * Holds back the new commands of a host's groups for a moment, so that a backup can read them all at once.
+ */
 
 import type { RaftNode } from '../member/raft-node.ts';
 import { bytesOfText, textOfBytes } from '../member/store-keys.ts';

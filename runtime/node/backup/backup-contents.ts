@@ -34,7 +34,9 @@ export interface BackupContents {
   readonly items: readonly { readonly item: string; readonly bytes: number }[];
   /** The groups, tables and key ranges that the cluster had, and the backup lacks. */
   readonly missing: readonly string[];
-  /** For the files of `raftchart tables save`: what they cannot know, and what comes from a backup instead. */
+  /**
+   * For the files of `raftchart tables save`: what they cannot know, and what comes from a backup instead.
+   */
   readonly warnings: readonly string[];
 }
 

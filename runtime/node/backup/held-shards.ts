@@ -71,7 +71,9 @@ export class HeldShard {
 }
 
 export class HeldShards {
-  /** True if the key range of a shard has changed since it was held, so that the cut lacks a revision of it. */
+  /**
+   * True if the key range of a shard has changed since it was held, so that the cut lacks a revision of it.
+   */
   haveMoved = false;
   readonly #host: RaftHost;
   readonly #byTable = new Map<TableAccess, readonly HeldShard[]>();
@@ -110,7 +112,9 @@ export class HeldShards {
     return !outcomes.includes('changed');
   }
 
-  /** Keeps the holds alive, and spools the shards that grow, until `release`. Call it after the last `moveOn`. */
+  /**
+   * Keeps the holds alive, and spools the shards that grow, until `release`. Call it after the last `moveOn`.
+   */
   async watch(): Promise<void> {
     for (let open = this.#all; open.length > 0; open = open.filter(({ scan }) => scan.isOpen)) {
       await pause(this.#host.backgroundClock, CHECK_INTERVAL_MS);

@@ -232,7 +232,9 @@ const delays: Readonly<Partial<Record<RequestState, string>>> = {
   querying: 'The state machine did not finish it',
 };
 
-/** Null unless the server takes no request because its cluster or group has not begun, or is being restored. */
+/**
+ * Null unless the server takes no request because its cluster or group has not begun, or is being restored.
+ */
 export function errorBeforeStart(server: ServerState | undefined, kind: RequestKind): NoLeaderError | null {
   if (server === undefined) return null;
   const bar = server.campaignBar;

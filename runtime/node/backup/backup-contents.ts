@@ -48,6 +48,8 @@ export interface BackUpResult extends BackupContents {
 export interface Backup extends BackupContents {
   readonly groups: ReadonlyMap<string, StoredItem<GroupHeader>>;
   readonly tables: readonly TableSources[];
+  /** The tables that it lacks because their restore had not finished. */
+  readonly restoring: readonly string[];
   /** The part of `missing` for which a restore is refused. */
   readonly lacking: readonly string[];
   /** The ancestors of the history of a directory that is restored from this backup. */
@@ -149,6 +151,7 @@ export async function readBackup(
   return {
     groups,
     tables,
+    restoring: [...restoring],
     directoryAncestors: ancestorsAfter(directories),
     history:
       latestHistory(directories) ?? stored.flatMap(({ header }) => markOf(header)?.history ?? [])[0] ?? null,

@@ -68,6 +68,8 @@ describe('the previous file is kept', () => {
     expect(kept?.only).toEqual(['the table "orders"']);
     expect(missing).toEqual(['the table "orders", which was being restored']);
     expect(await restoreBackup(file, newDirectory())).toMatchObject({ missing });
+    const [restored] = await (await LibraryCluster.restored(file, 'h1')).hosts();
+    await expect(openTable(restored, 'orders', { splitBy: 'range' })).rejects.toThrow('being restored');
   });
 
   it('if a table was restored from an older file', async () => {

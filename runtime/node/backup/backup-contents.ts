@@ -34,7 +34,9 @@ export interface BackupContents {
   readonly items: readonly { readonly item: string; readonly bytes: number }[];
   /** The groups, tables and key ranges that the cluster had, and the backup lacks. */
   readonly missing: readonly string[];
-  /** For the files of `raftchart tables save`: what they cannot know, and what comes from a backup instead. */
+  /**
+   * For the files of `raftchart tables save`: what they cannot know, and what comes from a backup instead.
+   */
   readonly warnings: readonly string[];
 }
 
@@ -46,6 +48,8 @@ export interface BackUpResult extends BackupContents {
 export interface Backup extends BackupContents {
   readonly groups: ReadonlyMap<string, StoredItem<GroupHeader>>;
   readonly tables: readonly TableSources[];
+  /** The tables that it lacks because their restore had not finished. */
+  readonly restoring: readonly string[];
   /** The part of `missing` for which a restore is refused. */
   readonly lacking: readonly string[];
   /** The ancestors of the history of a directory that is restored from this backup. */
@@ -147,6 +151,7 @@ export async function readBackup(
   return {
     groups,
     tables,
+    restoring: [...restoring],
     directoryAncestors: ancestorsAfter(directories),
     history:
       latestHistory(directories) ?? stored.flatMap(({ header }) => markOf(header)?.history ?? [])[0] ?? null,

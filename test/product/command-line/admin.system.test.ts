@@ -207,7 +207,7 @@ describe('on nodes', () => {
   });
 });
 
-it('`backup --keep` rotates dated files, but retains the last one of a cluster that has lost its data', async () => {
+it('`backup --keep` rotates dated files, but retains the last one of a lost cluster', async () => {
   const directory = newDirectory();
   const pathOf = (day: number) => join(directory, `shop-2001010${day}T030000Z.backup`);
   const [lost, emptied] = [await withKeys('n1'), await withKeys('n1')];
@@ -271,7 +271,7 @@ it('the commands name a file that they keep, and what a recovery cannot know', a
 
   for (const text of [backup.text, stdout])
     expect(text).toMatch(/KEPT: .*backup\.kept-1-.* the group "audit"/);
-  for (const text of [stdout, restore.text]) expect(text).toContain('A group that ran only on lost hosts');
+  expect(restore.text).toMatch(/Only as recent as the backup .*the group "audit"/);
   expect([backup.code, restore.code]).toEqual([0, 0]);
 });
 

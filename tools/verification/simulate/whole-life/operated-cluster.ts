@@ -82,9 +82,17 @@ export class Cluster {
     return this.absent.length <= (this.isRedundant ? 1 : 0);
   }
 
-  /** A new group needs this, because a majority of the hosts must record its name. */
+  /**
+   * Whether a majority of the hosts that each host counts is running, which a new group needs. An absent host
+   * counts its `peers`, and those that had joined before it left.
+   */
   get hasMajorityOfHosts(): boolean {
-    return 2 * this.running.length > this.members.length;
+    const { members, absent } = this;
+    const stale = absent.flatMap(({ setup }) => {
+      const last = members.findLastIndex(({ id }) => id in setup.peers);
+      return members.slice(last).map((_, joinedCount) => members.slice(0, last + 1 + joinedCount));
+    });
+    return [members, ...stale].every((hosts) => 2 * without(hosts, ...absent).length > hosts.length);
   }
 
   /** From this tick on, the faults so far explain no delay. */

@@ -3,6 +3,7 @@
 import { type LogEntry, type NodeId, savedConfigurations } from '../../../generated/vocabulary.ts';
 import { DamagedSnapshotError } from '../../base/errors.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
+import { hasDataOfMachine, kindOfMachine } from '../../member/machine-checks.ts';
 import { handlersOf } from '../../member/machines/define-machine.ts';
 import type { MachineDefinition } from '../../member/machines/machine-signatures.ts';
 import { NodeMachine } from '../../member/node-machine.ts';
@@ -42,13 +43,20 @@ export interface Replica extends Pick<GroupHeader, 'term' | 'index'> {
   readonly snapshot: () => SnapshotSource;
 }
 
-/** Applies the whole log: the commit index is not stored, so possibly uncommitted entries are included. */
+/**
+ * Applies the whole log: the commit index is not stored, so possibly uncommitted entries are included.
+ * Rejects if `machine` is not of `writtenKind`, the kind that has written the data, if that is known.
+ */
 export function replay(
   { environment, dataDir, identity, log, machines = [] }: StoppedReplicas,
   name: string,
   machine: StateMachine = absentMachine,
+  writtenKind?: string | null,
 ): Promise<Replica> {
   return readGroup(environment.files, { directory: dataDir, identity, log, name }, async (storage) => {
+    const kind = kindOfMachine(machine);
+    if ((writtenKind ?? kind) !== kind && hasDataOfMachine(storage.image))
+      throw new Error(`its data was written for ${writtenKind}, and ${kind} would misread it`);
     const stateMachine = new NodeMachine(
       machine,
       { nowMs: () => 0, defer: (work) => work() },

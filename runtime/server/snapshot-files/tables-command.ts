@@ -56,7 +56,6 @@ async function save(outputDir: string, { dataDir, machines: modules = [] }: Save
   for (const name of restoring) lines.push(`NOT SAVED: the table "${name}": it was being restored.`);
   for (const saved of [...tables, groups]) lines.push(...keptLines(saved?.kept ?? null));
   lines.push(
-    'A group that ran only on lost hosts is not among these, and cannot be named. Only a backup has it.',
     'Save every other host that is left, then pass all files and your last backup to raftchart admin restore.',
   );
   process.stdout.write(`${lines.map(visibleText).join('\n')}\n`);

@@ -15,6 +15,8 @@ import { newDirectory } from '../../setup/new-directory.ts';
 import { run } from '../command-line/raftchart-process.ts';
 import { LibraryCluster, newCounter, newFile } from './library-cluster.ts';
 
+const sessions = new URL('../../../dist/runtime/raft/sessions/session-machine.js', import.meta.url);
+
 const openCounter = (host: RaftHost) => host.openGroup('counter', { stateMachine: newCounter() });
 
 /** The counter is 1 in the backup, and 2 on the disks of the stopped hosts. */
@@ -32,7 +34,10 @@ async function lostCluster(...founders: string[]) {
   /** `source` is the body of `stateMachineOf`. */
   const save = async (id: string, source?: string) => {
     const [saved, module] = [newDirectory(), join(newDirectory(), 'machines.mjs')];
-    writeFileSync(module, `${newCounter}\nexport const stateMachineOf = (group) => ${source};`);
+    writeFileSync(
+      module,
+      `import { SessionMachine } from '${sessions}';\n${newCounter}\nexport const stateMachineOf = (group) => ${source};`,
+    );
     const flags = source === undefined ? [] : ['--machines', module];
     const { stdout, stderr } = await run(
       'tables',
@@ -72,6 +77,7 @@ it('a group is saved with the state machine of --machines, and one such survivor
 it.each([
   ['is not supplied', undefined, 'stateMachineOf'],
   ['throws', "({ ...newCounter(), apply() { throw new Error('wrong machine'); } })", 'wrong machine'],
+  ['is of another kind', 'new SessionMachine(newCounter())', 'written for a plain state machine'],
   ['has no snapshots', '({ ...newCounter(), snapshot: undefined })', 'snapshot()'],
 ])('the older copy of a backup needs allowMissing if the state machine %s', async (_, source, reason) => {
   const { backup, save } = await lostCluster('h1');

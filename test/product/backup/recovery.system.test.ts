@@ -64,12 +64,12 @@ it('a group of a lost host comes from backups of any age, and the restore says s
   await write(h1, 'own', 'wednesday');
   const saved = await save('h1');
 
-  const alone = await restoreBackup(saved, newDirectory());
+  const alone = await restoreBackup(saved, newDirectory()).catch(String);
   const { warnings } = await restoreBackup([...saved, last, older], newDirectory());
   const next = await start(...saved, last, older);
 
-  expect(alone.warnings).toEqual([expect.stringMatching(/only on lost hosts.*Add your last backup/)]);
-  expect(warnings.slice(1)).toEqual([`Only as recent as the backup ${older}: the group "audit".`]);
+  expect(alone).toMatch(/BackupFileError.*the group "audit"/);
+  expect(warnings).toEqual([`Only as recent as the backup ${older}: the group "audit".`]);
   expect(await read(next.h1, 'own')).toEqual(['wednesday', 'wednesday', 'wednesday']);
   expect((await read(next.h2, 'audit')).at(-1)).toBe('monday');
   expect((await backUp(next.h1, last, { allowMissing: true })).kept).toBeNull();

@@ -10,6 +10,7 @@ import { historyBugs } from './history-bugs.ts';
 import { hostBugs } from './host-bugs.ts';
 import type { KnownBug, Simulation, SimulatorMode } from './known-bug.ts';
 import { leaseBugs } from './lease-bugs.ts';
+import { lifeBugs } from './life-bugs.ts';
 import { membershipBugs } from './membership-bugs.ts';
 import { onDiskBugs } from './on-disk-bugs.ts';
 import { promiseBugs } from './promise-bugs.ts';
@@ -42,6 +43,7 @@ export const allBugs: readonly KnownBug[] = [
   ...deployBugs,
   ...restoreBugs,
   ...historyBugs,
+  ...lifeBugs,
   ...slowBugs,
   ...actorBugs,
   ...onDiskBugs,

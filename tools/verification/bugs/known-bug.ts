@@ -9,6 +9,7 @@ export type SimulatorMode =
   | 'deploys'
   | 'restore'
   | 'histories'
+  | 'life'
   | 'slow'
   | 'actors'
   | 'on-disk';

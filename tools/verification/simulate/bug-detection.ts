@@ -17,10 +17,10 @@ interface BugDetection {
 
 /** Runs every injected bug with every seed. */
 export async function measureInjectedBugs(settings: Settings): Promise<readonly BugDetection[]> {
-  const { hosts, deploys, restore, histories, slow, actors, onDisk } = settings.limits;
+  const { hosts, deploys, restore, histories, life, slow, actors, onDisk } = settings.limits;
   const usual = deploys ? 'deploys' : hosts === undefined ? 'cluster' : 'tables';
   const special = restore ? 'restore' : histories ? 'histories' : onDisk ? 'on-disk' : null;
-  const bugs = bugsOfMode(actors ? 'actors' : slow ? 'slow' : (special ?? usual));
+  const bugs = bugsOfMode(life ? 'life' : actors ? 'actors' : slow ? 'slow' : (special ?? usual));
   const chosen = settings.injectedBug === null ? [...bugs.keys()] : [settings.injectedBug];
   const tasks: Task[] = chosen.flatMap((injectedBug) =>
     Array.from({ length: settings.runs }, (_, offset) => ({ seed: settings.seed + offset, injectedBug })),

@@ -24,6 +24,7 @@ export const modes = [
     seeds: 50,
     planOf: (seed: number) => drawHostsPlan(seed, 30_000, { histories: true }),
   },
+  { mode: 'life', seeds: 100, planOf: (seed: number) => drawHostsPlan(seed, 30_000, { life: true }) },
   { mode: 'slow', seeds: 50, planOf: (seed: number) => drawHostsPlan(seed, 30_000, { slow: true }) },
   { mode: 'on-disk', seeds: 100, planOf: (seed: number) => drawHostsPlan(seed, 10_000, { onDisk: true }) },
 ] as const;

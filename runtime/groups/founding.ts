@@ -1,8 +1,16 @@
 /** Decides, from what is known about a name, how a host without data of that name may open a group. */
 
-import { isMajority, type NodeId, simpleConfiguration } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../base/errors.ts';
-import { areEqual, isActive, isMemberOf, type KnownGroup, mayBeEqual } from './group-records.ts';
+import {
+  areEqual,
+  deletersOf,
+  hasMajority,
+  hasMajorityWithout,
+  isActive,
+  isMemberOf,
+  type KnownGroup,
+  mayBeEqual,
+} from './group-records.ts';
 
 export interface Opening {
   readonly name: string;
@@ -35,20 +43,26 @@ export function reasonNotToJoin(group: KnownGroup, { host, founders, machine }: 
   const kinds = others.flatMap((record) => record.machine ?? []);
   if (machine !== null && kinds.length > 0 && !kinds.includes(machine))
     return `it runs with ${kinds[0]}, and this is ${machine}. Pass the same stateMachine as on its other hosts.`;
-  const deleted = group.records.filter(({ stage }) => stage === 'deleted').map((record) => record.host);
-  const remaining = group.voters.filter((voter) => !deleted.includes(voter));
-  if (group.voters.length === 0 || hasMajority(group.voters, remaining)) return null;
-  return `it was deleted on ${deleted.join(', ')}, so it has no majority. Choose another name.`;
+  const loss = lossOfMajority(group, group.voters);
+  return loss && `${loss} Choose another name.`;
+}
+
+/** Says so if too many of these voters have deleted their replicas; otherwise null. */
+export function lossOfMajority(group: KnownGroup, voters: readonly string[]): string | null {
+  const deleters = deletersOf(group);
+  if (voters.length === 0 || hasMajorityWithout(voters, deleters)) return null;
+  return `it was deleted on ${deleters.join(', ')}, so it has no majority.`;
 }
 
 /**
  * Why the host cannot found the group, which no host has founded yet; null if it may try. `groups` are all
- * that have had the name, and `hosts` are those that could run it.
+ * that have had the name, `hosts` are those that could run it, and `listed` are all that any host has heard of.
  */
 export function reasonNotToFound(
   groups: readonly KnownGroup[],
   { host, founders }: Opening,
   hosts: readonly string[],
+  listed: readonly string[],
 ): string | null {
   if (groups.some((group) => group.isFounded && areEqual(group.founders, founders)))
     return 'it was deleted, and another host may still have its old log. Choose a name that was never used.';
@@ -58,14 +72,12 @@ export function reasonNotToFound(
     const unknown = founders.filter((each) => !hosts.includes(each)).join(', ');
     return `it would have no majority without ${unknown}, which peers does not list, or which was removed. Correct members.`;
   }
+  const stranger = founders.find((each) => !listed.includes(each));
+  if (stranger !== undefined) return `its member ${stranger} is in the peers of no host. Correct members.`;
   const rival = groups.find((group) => exists(group) && !mayBeEqual(group.founders, founders));
   if (rival === undefined) return null;
   return (
     `${rival.hosts.join(', ')} has opened it with the members ${rival.founders.join(', ')}, and this host ` +
     `with ${founders.join(', ')}. Pass the same members on all hosts, and open it again.`
   );
-}
-
-function hasMajority(voters: readonly string[], some: readonly string[]): boolean {
-  return isMajority(simpleConfiguration(voters as readonly NodeId[]), new Set(some as readonly NodeId[]));
 }

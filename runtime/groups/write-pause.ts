@@ -22,16 +22,18 @@ export interface PauseRequest {
 }
 
 interface Pause {
-  readonly id: string;
   readonly names: ReadonlySet<string> | null;
   readonly timer: RunningTimer;
+  /** Set once it has ended. It then keeps other pauses of its groups away for `MIN_GAP_MS`. */
+  endedMs?: number;
 }
 
 export class WritePause {
   readonly #clock: Clock;
   readonly #nodes: () => Iterable<RaftNode>;
-  #pause: Pause | null = null;
-  #endedMs = Number.NEGATIVE_INFINITY;
+  /** By id. No two have a group in common. */
+  readonly #pauses = new Map<string, Pause>();
+  #active: readonly Pause[] = [];
 
   constructor(calls: HostCalls, clock: Clock, nodes: () => Iterable<RaftNode>) {
     this.#clock = clock;
@@ -42,22 +44,30 @@ export class WritePause {
   }
 
   holds(group: string): boolean {
-    return this.#pause !== null && (this.#pause.names?.has(group) ?? true);
+    return this.#active.length > 0 && this.#active.some(({ names }) => names?.has(group) ?? true);
   }
 
   /** Returns whether the pause has begun, or whether it has lasted until this request to end it. */
   handle({ id, step, names }: PauseRequest): boolean {
-    if (step === 'end') return this.#pause?.id === id && this.#end();
-    if (this.#pause !== null || this.#clock.nowMs() < this.#endedMs + MIN_GAP_MS) return false;
-    const timer = this.#clock.startTimer(MAX_PAUSE_MS, () => this.#end());
-    this.#pause = { id, names: names && new Set(names), timer };
+    if (step === 'end') return this.#end(id);
+    for (const [other, pause] of this.#pauses) {
+      if (this.#clock.nowMs() >= (pause.endedMs ?? Number.POSITIVE_INFINITY) + MIN_GAP_MS)
+        this.#pauses.delete(other);
+      else if (names?.some((name) => pause.names?.has(name) ?? true) ?? true) return false;
+    }
+    const timer = this.#clock.startTimer(MAX_PAUSE_MS, () => this.#end(id));
+    const pause = { names: names && new Set(names), timer };
+    this.#pauses.set(id, pause);
+    this.#active = [...this.#active, pause];
     return true;
   }
 
-  #end(): true {
-    this.#pause?.timer.cancel();
-    this.#pause = null;
-    this.#endedMs = this.#clock.nowMs();
+  #end(id: string): boolean {
+    const pause = this.#pauses.get(id);
+    if (pause === undefined || pause.endedMs !== undefined) return false;
+    pause.timer.cancel();
+    pause.endedMs = this.#clock.nowMs();
+    this.#active = this.#active.filter((each) => each !== pause);
     for (const node of this.#nodes()) node.resumeCommands();
     return true;
   }

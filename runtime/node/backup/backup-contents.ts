@@ -12,7 +12,7 @@ import {
   replaceBackup,
   type StoredItem,
 } from './backup-file.ts';
-import { type GroupHeader, labelOf, type Manifest } from './backup-headers.ts';
+import { type GroupHeader, labelOf, labelOfNamesake, type Manifest } from './backup-headers.ts';
 import {
   firstHeaders,
   headerOfFile,
@@ -35,7 +35,8 @@ export interface BackupContents {
   /** The groups, tables and key ranges that the cluster had, and the backup lacks. */
   readonly missing: readonly string[];
   /**
-   * For the files of `raftchart tables save`: what they cannot know, and what comes from a backup instead.
+   * Says where the missing groups are, and if the backup is not from one moment. For the files of
+   * `raftchart tables save`, it says what comes from a backup instead.
    */
   readonly warnings: readonly string[];
 }
@@ -64,7 +65,8 @@ const BEING_RESTORED = ', which was being restored';
 
 export const NO_CUT =
   'The groups and shards in this backup are not from one moment, so it may have a write and lack an earlier ' +
-  'one. That happens while a host runs the previous release, or is overloaded or short of memory.';
+  'one. That happens while a host runs the previous release, is overloaded or short of memory, or creates ' +
+  'groups all the time.';
 
 /** What a new backup says if it lacks a group; null if it lacks none. */
 export function lackedGroupsText(file: string, { missing }: BackupContents): string | null {
@@ -73,7 +75,8 @@ export function lackedGroupsText(file: string, { missing }: BackupContents): str
   return (
     `The backup ${file} was written, but lacks ${lacked.join(', ')}. Start the hosts that are down, and use one ` +
     'on which all groups are open and have a leader. Or set allowMissing (--allow-missing), and back up the ' +
-    "other hosts too. If a group's hosts are gone for good, call removeGroup with allowDataLoss: true."
+    'other hosts too. If you have deleted a group, call removeGroup on its last hosts too. If they are gone for ' +
+    'good, call it with allowDataLoss: true.'
   );
 }
 
@@ -136,6 +139,7 @@ export async function readBackup(
     .filter((item) => ('name' in item ? !names.has(item.name) : !hasGroup(item.group)));
   const lacking = [
     ...new Set(missing.map(labelOf)),
+    ...new Set(manifests.flatMap(({ namesakes = [] }) => namesakes.map(labelOfNamesake))),
     ...[...groups.keys()].flatMap((group) => unsavedReplicaOf(group, copiesOf(group), stored)),
     ...tables.flatMap(({ header, missing }) =>
       missing.length > 0 ? [`key ranges of ${labelOf(header)}`] : [],
@@ -160,9 +164,16 @@ export async function readBackup(
     items: [...groups.values(), ...tables].map(({ header, bytes }) => ({ item: labelOf(header), bytes })),
     lacking,
     missing: [...lacking, ...[...restoring].map((name) => labelOf({ name }) + BEING_RESTORED), ...unknown],
-    warnings: [...warningsOf(stored, [...groups.values()], tables), ...(isTorn(stored) ? [NO_CUT] : [])],
+    warnings: [...warningsOf(stored, [...groups.values()], tables), ...remarksOn(stored, missing)],
     digest: createHash('sha256').update(description.join()).digest('hex'),
   };
+}
+
+function remarksOn(stored: readonly StoredItem[], missing: Manifest['missing']): readonly string[] {
+  const places = missing.flatMap((item) =>
+    'hosts' in item && item.hosts.length > 0 ? `Look for ${labelOf(item)} on ${item.hosts.join(', ')}.` : [],
+  );
+  return [...(isTorn(stored) ? [NO_CUT] : []), ...new Set(places)];
 }
 
 /** Whether a backup of a running cluster has several groups or shards, which are no consistent cut. */

@@ -36,8 +36,10 @@ export interface Manifest {
   /** Only from a host. */
   readonly cluster: string | undefined;
   readonly createdMs: number;
-  /** What the cluster has, and this file leaves out. */
-  readonly missing: readonly ItemName[];
+  /** What the cluster has, and this file leaves out. Earlier releases omit the hosts of a group. */
+  readonly missing: readonly (ItemName | PlacedGroup)[];
+  /** The groups that it leaves out because one that it has is of the same name. Earlier releases omit this. */
+  readonly namesakes?: readonly PlacedGroup[];
   /** The tables that it leaves out because they are being restored. Earlier releases omit this. */
   readonly restoring?: readonly string[];
   /** Describes groups that it may lack, and cannot name. Earlier releases omit this. */
@@ -53,6 +55,16 @@ export interface Manifest {
   /** Only with `isSaved`: the missing groups whose replicas are intact, but need the application's code. */
   readonly unread?: readonly string[];
 }
+
+export type Absences = Pick<Manifest, 'missing' | 'unknown' | 'namesakes' | 'deleted'>;
+
+interface PlacedGroup {
+  readonly group: string;
+  readonly hosts: readonly string[];
+}
+
+export const labelOfNamesake = ({ group, hosts }: PlacedGroup) =>
+  `a second copy of ${labelOf({ group })} on ${hosts.join(', ')} (copy it into a group with a new name, and remove it)`;
 
 /** The name of a group or of a table. */
 export type ItemName = Pick<GroupHeader, 'group'> | Pick<BackupHeader, 'name'>;

@@ -46,7 +46,8 @@ export async function pruneFiles(
     try {
       // Outlines suffice to spare a file. So one that stays for years is not read every night.
       throwIfAny(lastCopiesIn(outline, outlines));
-      if (later.length < keep) continue;
+      // Otherwise the retries of a job that fails would push out all good nights.
+      if ((isComplete(outline) ? outlines.filter(isComplete) : outlines).length < keep) continue;
       throwIfAny(await unprovenIn((await verify()) ?? [], later));
       await backupFiles.rm(file, { force: true });
       deleted.push({ file, only: onlyIn(outline, outlines) });
@@ -55,6 +56,12 @@ export async function pruneFiles(
     }
   }
   return { deleted, retained };
+}
+
+function isComplete([first]: Outline): boolean {
+  if (first === undefined || !('member' in first.header)) return true;
+  const { missing, unknown = [], namesakes = [] } = first.header;
+  return missing.length + unknown.length + namesakes.length === 0;
 }
 
 /** Like `lastCopiesIn`, but relies only on intact files. Usually the newest is the only one that it reads. */

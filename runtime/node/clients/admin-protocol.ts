@@ -5,11 +5,8 @@ import type { BackupSink } from '../backup/backup-file.ts';
 export type AdminRequest =
   /** With `atLeader`, another member rejects, because only the leader knows how far the followers are. */
   | { readonly command: 'status'; readonly atLeader: boolean }
-  /**
-   * Only a host of the previous release reads `allowMissing`. Without it, that writes nothing if it lacks a
-   * group.
-   */
-  | { readonly command: 'backup'; readonly allowMissing: boolean | undefined }
+  /** The previous release lacks `checksGroups`, and so takes every file that it gets for complete. */
+  | { readonly command: 'backup'; readonly allowMissing: boolean | undefined; readonly checksGroups?: true }
   | { readonly command: 'list' }
   | ({ readonly command: 'actors' } & ActorStoreCall)
   | ({ readonly command: 'get' } & EntriesRequest)

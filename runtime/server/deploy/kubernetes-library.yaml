@@ -98,12 +98,13 @@ data:
     for file in /backups/shop-*.backup; do
       contents=$(sh /etc/shop/admin.sh verify "$file") || continue
       history=$(echo "$contents" | grep '^It has' || echo 'It has no history id.')
-      echo "${file##*/}, $(wc -c <"$file") bytes. $history" >&2
+      lacks=$(echo "$contents" | grep '^NOT INCLUDED' || true)
+      echo "${file##*/}, $(wc -c <"$file") bytes. $history" $lacks >&2
       [ "$history" = "${previous:-$history}" ] || mixed=true
       previous=$history
     done
-    [ -n "${mixed:-}" ] || exec cat "$file"
-    echo 'These backups are of several histories, so the latest may lack your data. Name one after fetch.sh.' >&2
+    [ -n "${mixed:-}${lacks:-}" ] || exec cat "$file"
+    echo 'The latest backup is incomplete, or these are of several histories. Name one after fetch.sh.' >&2
     exit 1
 ---
 apiVersion: apps/v1
@@ -210,6 +211,8 @@ spec:
     spec:
       # Otherwise a job that cannot start would block all later ones.
       activeDeadlineSeconds: 3600
+      # Each attempt that lacks a group writes a file.
+      backoffLimit: 1
       template:
         spec:
           restartPolicy: Never

@@ -63,6 +63,17 @@ it('a pause ends by itself, and no second one can prolong it', async () => {
   expect(host.writePause.handle({ id: 'first', step: 'end', names: null })).toBe(false);
 });
 
+it('the pauses of different groups do not get in the way of each other', async () => {
+  const [{ writePause }] = await (await LibraryCluster.prepare('a')).hosts();
+  const begin = (id: string, names: string[] | null) => writePause.handle({ id, step: 'begin', names });
+
+  const begun = [begin('1', ['x']), begin('2', ['y']), begin('3', ['y', 'z']), begin('4', null)];
+  writePause.handle({ id: '1', step: 'end', names: ['x'] });
+
+  expect(begun).toEqual([true, true, false, false]);
+  expect(['x', 'y', 'z'].map((name) => writePause.holds(name))).toEqual([false, true, false]);
+});
+
 it('a stalled backup releases a shard that keeps changing, and still has its old rows', async () => {
   const [host] = await (await LibraryCluster.prepare('a')).hosts();
   const table = await whenPossible(() => openTable<string>(host, 'pages', { splitBy: 'range' }));

@@ -68,7 +68,7 @@ it('a group of a lost host comes from backups of any age, and the restore says s
   const { warnings } = await restoreBackup([...saved, last, older], newDirectory());
   const next = await start(...saved, last, older);
 
-  expect(alone).toMatch(/BackupFileError.*the group "audit"/);
+  expect(alone).toMatch(/Cannot restore everything.*the group "audit"/);
   expect(warnings).toEqual([`Only as recent as the backup ${older}: the group "audit".`]);
   expect(await read(next.h1, 'own')).toEqual(['wednesday', 'wednesday', 'wednesday']);
   expect((await read(next.h2, 'audit')).at(-1)).toBe('monday');
@@ -108,9 +108,12 @@ it('a group comes back from a file that was kept before a recovery', async () =>
   await write(h2, 'audit', 'monday');
   await backUp(h2, file);
   await write(h1, 'own', 'monday');
-  const recovered = await start(...(await save('h1')));
-  await write(recovered.h1, 'own', 'tuesday');
-  const { kept } = await backUp(recovered.h1, file);
+  const [saved, recovery] = [await save('h1'), await LibraryCluster.prepare('h1', 'h2')];
+  for (const id of recovery.founders)
+    await restoreBackup(saved, recovery.dataDirOf(id), { allowMissing: true });
+  const [recovered] = await recovery.hosts();
+  await write(recovered, 'own', 'tuesday');
+  const { kept } = await backUp(recovered, file);
   const next = await LibraryCluster.prepare('h1', 'h2');
 
   for (const id of next.founders)
@@ -166,13 +169,14 @@ it('the files that a repeated save has kept do not get in the way', async () => 
   expect(await read((await start(...saved)).h1, 'own')).toEqual(['tuesday', 'tuesday', 'tuesday']);
 });
 
-it('a name that a restore has only reserved is neither saved nor missed', async () => {
+it('a name that a restore has only reserved is not saved, and is missed while its group exists', async () => {
   const [old, file] = [await start(), newFile()];
   await write(old.h2, 'audit', 'monday');
   await backUp(old.h2, file);
   const { save } = await start(file);
 
-  const { items, missing } = await restoreBackup(await save('h1'), newDirectory());
+  const { items, missing } = await restoreBackup(await save('h1'), newDirectory(), { allowMissing: true });
 
-  expect([items.map(({ item }) => item), missing]).toEqual([['maps and machines', 'the table "orders"'], []]);
+  expect(items.map(({ item }) => item)).toEqual(['maps and machines', 'the table "orders"']);
+  expect(missing).toEqual(['the group "audit"']);
 });

@@ -227,6 +227,14 @@ it('`backup --keep` rotates dated files, but retains the last one of a lost clus
   expect(code).toBe(0);
 });
 
+it('`backup --keep` refuses a directory, beside which it would write', async () => {
+  const { admin } = await withKeys('n1');
+
+  const { code, text } = await admin('backup', newDirectory(), '--keep', '2');
+
+  expect([code === 0, text]).toEqual([false, expect.stringContaining('is a directory. Name a file')]);
+});
+
 it('`raftchart snapshot save` says that it leaves out the maps of a node', async () => {
   const { cluster, nodes } = await withKeys('n1');
   await nodes[0].stop();

@@ -1,6 +1,7 @@
 /** Hosts of the previous release keep no records of their groups, and cannot pause for a backup. */
 
 import { expect, it } from 'vitest';
+import { defined } from '../../../runtime/base/assert.ts';
 import * as next from '../../../runtime/entry-points/node.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { checkBackup } from '../../../runtime/node/backup/backup-contents.ts';
@@ -43,4 +44,21 @@ it('a nightly backup goes on through a rolling upgrade, after which all hosts kn
 
   await running.get('n3')?.host.close();
   await expect(running.get('n2')?.host.openGroup('audit')).rejects.toThrow('it exists on n3');
+});
+
+it('an upgraded host neither founds nor takes for deleted a group that only old hosts still have', async () => {
+  const { library: earlier } = await loadRelease();
+  const cluster = await ThreeMembers.prepare('openHost');
+  const start = (id: string) => cluster.start(id, id === 'n1' ? next : earlier) as Promise<RaftHost>;
+  const [n1, n2, n3] = await Promise.all([start('n1'), start('n2'), start('n3')]);
+  const [stock] = await Promise.all([n1, n2, n3].map((host) => host.openGroup('stock')));
+  await n2.openGroup('audit', { members: ['n2'] });
+  await whenPossible(() => next.openMap(defined(stock), 'notes').set('a', 1));
+  await whenPossible(() => next.backUp(n1, newFile(), { allowMissing: true }));
+
+  await n1.removeGroup('stock');
+  const second = await n1.openGroup('audit', { members: ['n1'] });
+
+  expect(n1.knownGroups.records.deletedHistories).toEqual([]);
+  await expect(next.openMap(second, 'notes').get('a')).rejects.toThrow(/n2 has not.*previous release/);
 });

@@ -112,21 +112,13 @@ describe('three hosts', () => {
     expect(host.groupNames).toEqual([]);
   });
 
-  it('ignore a host that has opened a group with other members', async () => {
+  it('refuse to open a group with other members', async () => {
     const hosts = await OpenedHosts.open();
-    const alone = await hosts.host('h1').openGroup('orders', { members: ['h1'] });
-    const others = await Promise.all(
-      (['h2', 'h3'] as const).map((name) =>
-        hosts.host(name).openGroup('orders', { members: ['h1', 'h2', 'h3'] }),
-      ),
-    );
+    await proposeText(await hosts.host('h1').openGroup('orders', { members: ['h1'] }), 'one');
 
-    const leads = (node: RaftNode) => node.status().leaderId === node.id;
-    await eventually('both groups have a leader', () => leads(alone) && others.some(leads));
+    const other = hosts.host('h2').openGroup('orders', { members: ['h1', 'h2', 'h3'] });
 
-    expect(hosts.problems.join()).toMatch(
-      /otherFounders: h\d has opened a group of the same name with other members/,
-    );
+    await expect(other).rejects.toThrow('it exists on h1, and h2 is not a member');
   });
 
   it('reject a host that comes back with an older copy of its directory', async () => {

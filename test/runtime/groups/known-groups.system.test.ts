@@ -2,13 +2,14 @@
 
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
-import { removeHost } from '../../../runtime/tables/host-operations.ts';
+import { removeHost, retireHost } from '../../../runtime/tables/host-operations.ts';
+import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { LibraryCluster, newCounter, newFile } from '../../product/backup/library-cluster.ts';
 import { whenPossible } from './opened-hosts.ts';
 
@@ -164,6 +165,69 @@ it('removeHost refuses a host that has the only replica of a group', async () =>
   await c.close();
 
   await expect.poll(() => removeHost(a, 'c').catch(String)).toContain('the group "audit" has no majority');
+});
+
+it('retireHost refuses a host that a closed group needs, until the group is moved', async () => {
+  const { a, c } = await threeHosts({} as never);
+  const audit = await c.openGroup('audit', { members: ['c'] });
+  await write(audit);
+  await whenPossible(() => openMap(a, 'settings').set('colour', 'green'));
+  await audit.close();
+  await expect.poll(async () => (await tablesStatus(a)).hosts.length).toBe(3);
+
+  await expect(retireHost(a, 'c')).rejects.toThrow('the group "audit" would have no majority without it');
+  await c.removeGroup('audit');
+  await retireHost(a, 'c');
+});
+
+it('a replica that is left over after a deletion does not open, and says what to do', async () => {
+  const { a, b, c } = await threeHosts();
+  const [left, ...others] = await Promise.all([c, a, b].map((host) => host.openGroup('orders')));
+  await Promise.all([left, ...others].map((group) => write(group as RaftNode)));
+  await left?.close();
+
+  for (const host of [a, b]) await host.removeGroup('orders');
+
+  await expect.poll(() => c.knownGroups.groupsNamed('orders')[0]?.hosts).toEqual(['c']);
+  await expect(c.openGroup('orders')).rejects.toThrow(/it has no majority. Call removeGroup on c/);
+});
+
+it('a group that only one of its members has opened fails no backup, and leaves its name free', async () => {
+  const { a, b, c } = await threeHosts();
+  await write(await b.openGroup('audit', { members: ['b'] }));
+  await a.openGroup('feature');
+
+  const { missing } = await backUp(b, newFile());
+  await a.removeGroup('feature');
+  const groups = await Promise.all([a, b, c].map((host) => host.openGroup('feature')));
+
+  expect(missing).toEqual([]);
+  await write(groups[0] as RaftNode);
+});
+
+it('a member that no host knows is refused', async () => {
+  const { a } = await threeHosts();
+
+  await expect(a.openGroup('orders', { members: ['a', 'b', 'cc'] })).rejects.toThrow('its member cc is in');
+});
+
+it('a group that begins during a backup does not fail it', async () => {
+  const { a, b, c } = await threeHosts();
+  const openEverywhere = (name: string) => Promise.all([a, b, c].map((host) => host.openGroup(name)));
+  await write((await openEverywhere('orders'))[0] as RaftNode);
+  const poll = a.knownGroups.poll.bind(a.knownGroups);
+  let count = 0;
+  vi.spyOn(a.knownGroups, 'poll').mockImplementation(async (purpose) => {
+    if (purpose === 'read' && ++count > 2 && count < 6) {
+      const name = `room-${count}`;
+      await Promise.all([b, c].map(async (host) => write(await host.openGroup(name))));
+    }
+    return await poll(purpose);
+  });
+
+  const { missing } = await backUp(a, newFile());
+
+  expect(missing).toEqual([]);
 });
 
 it.each([

@@ -1,5 +1,7 @@
 /** Runs the commands of `raftchart admin`. Results go to stdout, and progress to stderr. */
 
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { NoLeaderError, RaftError } from '../../../runtime/base/errors.ts';
 import { messageOf } from '../../../runtime/base/value-kinds.ts';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
@@ -143,6 +145,10 @@ const actions = {
 
   async backup([path]: [string], flags: Flags): Promise<Report> {
     const { keep } = flags;
+    if (/[/\\]$/.test(path) || (existsSync(path) && statSync(path).isDirectory()))
+      throw new CommandLineError(
+        `${path} is a directory. Name a file, such as ${join(path, 'shop.backup')}.`,
+      );
     const file = keep === undefined ? path : datedFileOf(path, systemEnvironment.clock.unixMs());
     // An error, unlike the default of these signals, deletes the unfinished file.
     let outcome = 'is unchanged';
@@ -157,7 +163,7 @@ const actions = {
     const download = (sink: BackupSink) => {
       const chunk: BackupSink = (bytes, offset) =>
         sink(bytes, offset).then(() => show(`${step}: ${bytesText(offset)}`));
-      const request = { command: 'backup', allowMissing: flags.allowMissing } as const;
+      const request = { command: 'backup', allowMissing: flags.allowMissing, checksGroups: true } as const;
       return Promise.race([ask(flags, request, { progress: onStep, chunk }), interrupted]);
     };
     const contents = await saveBackup(systemEnvironment, file, download, { onProgress });

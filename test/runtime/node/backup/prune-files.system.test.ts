@@ -70,6 +70,22 @@ it.each(['kept', 'dated'] as const)(
   },
 );
 
+it('files that lack a group push out each other, but no complete one', async () => {
+  const [directory, cluster] = [newDirectory(), new ModelCluster(new SeededRandom(1))];
+  const path = join(directory, 'shop.backup');
+  for (let night = 1; night <= 2; night += 1) await jobs.dated(systemEnvironment, path, cluster);
+  const complete = readdirSync(directory);
+  const backup = cluster.backup.bind(cluster);
+  cluster.backup = () => {
+    const { manifest, fill } = backup();
+    return { manifest: { ...manifest, missing: [{ group: 'new' }] }, fill };
+  };
+
+  for (let retry = 1; retry <= 5; retry += 1) await jobs.dated(systemEnvironment, path, cluster);
+
+  expect(readdirSync(directory)).toEqual([...complete, expect.any(String), expect.any(String)]);
+});
+
 it('a night reads the data of only the file that it deletes, and of the newest', async () => {
   const [path, cluster] = [join(newDirectory(), 'shop.backup'), new ModelCluster(new SeededRandom(1))];
   for (let night = 1; night <= 14; night += 1) await jobs.dated(systemEnvironment, path, cluster, 14);

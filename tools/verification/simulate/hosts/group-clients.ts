@@ -14,6 +14,8 @@ const MAX_THINK_TICKS = 5000;
 const ORDERED_KEYS = 10;
 
 export class GroupClients {
+  /** Makes the keys unique: after a pause, two clients of a host may go on at the same tick. */
+  #burstCount = 0;
   /** By the name of the group. */
   readonly #jobs = new Map<string, Jobs>();
 
@@ -61,7 +63,7 @@ export class GroupClients {
     for (const { program: other } of world.healed ? [] : this.#workload.presentHosts)
       void other?.call('hand over', async () => await other.nodes.get(name)?.handOver());
     for (let count = 0; count < ORDERED_KEYS; count += 1) {
-      const key = `${name} ${program.id} ${world.timeline.tick} ${count}`;
+      const key = `${name} ${program.id} ${world.timeline.tick} ${++this.#burstCount}`;
       void writeBurst(program, openMap(node, 'order'), key, random);
       await program.sleep(BURST_PAUSE_TICKS);
     }

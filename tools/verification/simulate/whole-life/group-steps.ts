@@ -71,6 +71,8 @@ export async function removeGroup(cluster: Cluster, group: Group): Promise<void>
   const holders = cluster.hasDirectory ? idsOf(hosts) : without(membersOf(group), ...group.formerHosts);
   const gone = without(holders, ...idsOf(cluster.running));
   operator.note(`delete ${group.name}${gone.length > 0 ? `, and give up its replicas on ${gone}` : ''}`);
+  // A program that restarts meanwhile must not open it again.
+  for (const { groups } of hosts) groups.delete(group.name);
   for (const host of hosts) await deleteReplica(cluster, host, group);
   const giveUp = ({ host }: MemberProgram) =>
     host.removeGroup(group.name, { allowDataLoss: true }).catch(unlessDeleted);

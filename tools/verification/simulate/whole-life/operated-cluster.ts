@@ -84,7 +84,8 @@ export class Cluster {
 
   /**
    * Whether a majority of the hosts that each host counts is running, which a new group needs. An absent host
-   * counts its `peers`, and those that had joined before it left.
+   * counts its `peers`, and those that had joined before it left. Without a directory, a host that was taken
+   * out of `peers` still counts for each that has not restarted since.
    */
   get hasMajorityOfHosts(): boolean {
     const { members, absent } = this;
@@ -92,7 +93,11 @@ export class Cluster {
       const last = members.findLastIndex(({ id }) => id in setup.peers);
       return members.slice(last).map((_, joinedCount) => members.slice(0, last + 1 + joinedCount));
     });
-    return [members, ...stale].every((hosts) => 2 * without(hosts, ...absent).length > hosts.length);
+    const started = this.hasDirectory ? [] : members.map(({ startedPeers }) => startedPeers);
+    const running = idsOf(this.running);
+    return [...[members, ...stale].map(idsOf), ...started].every(
+      (ids) => 2 * ids.filter((id) => running.includes(id)).length > ids.length,
+    );
   }
 
   /** From this tick on, the faults so far explain no delay. */
@@ -149,6 +154,7 @@ export class Cluster {
       machine.setup = { id: ids[at] as string, peers, joinExisting: contacts.length > 0 };
       peers[machine.id] = machine.peerAddress;
     }
+    for (const machine of added) machine.startedPeers = Object.keys(peers);
     this.members.push(...added);
     return added;
   }

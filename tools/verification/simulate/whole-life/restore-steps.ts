@@ -185,7 +185,9 @@ function restoredData(
     const copies = [...due, sharedMap].filter((set) => set.label === label);
     const copy = copies.find(({ keys }) => keys.length > 0) ?? copies.at(-1);
     if (copy === undefined) return operator.fail('restore', `The restore brings back ${label}.`);
-    return structuredClone({ ...copy, keys: namesAsMissing(contents, copy) ? [] : copy.keys });
+    // The settings of a table are the newest ones, even if its rows come from an older file.
+    const newest = copies[0]?.kind === 'table' && { copies: copies[0].copies };
+    return structuredClone({ ...copy, ...newest, keys: namesAsMissing(contents, copy) ? [] : copy.keys });
   });
 }
 

@@ -38,7 +38,7 @@ export interface Manifest {
   readonly createdMs: number;
   /** What the cluster has, and this file leaves out. Earlier releases omit the hosts of a group. */
   readonly missing: readonly (ItemName | PlacedGroup)[];
-  /** The groups that it leaves out because one that it has is of the same name. Earlier releases omit this. */
+  /** The groups that it leaves out because it has another of that name. Earlier releases omit this. */
   readonly namesakes?: readonly PlacedGroup[];
   /** The tables that it leaves out because they are being restored. Earlier releases omit this. */
   readonly restoring?: readonly string[];

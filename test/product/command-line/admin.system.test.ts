@@ -258,7 +258,7 @@ it('a member ends a backup that was cancelled', async () => {
   await expect(backup).rejects.toThrow('cancelled');
 });
 
-it('the commands name a file that they keep, and what a recovery cannot know', async () => {
+it('the commands name a file that they keep, and a recovery takes a group from it', async () => {
   const [cluster, file, saved] = [await LibraryCluster.prepare('h1'), newFile(), newDirectory()];
   const { admin } = operatorOf(cluster);
   const save = () => run('tables', 'save', saved, '--data-dir', cluster.dataDirOf('h1'));
@@ -279,7 +279,7 @@ it('the commands name a file that they keep, and what a recovery cannot know', a
 
   for (const text of [backup.text, stdout])
     expect(text).toMatch(/KEPT: .*backup\.kept-1-.* the group "audit"/);
-  expect(restore.text).toMatch(/Only as recent as the backup .*the group "audit"/);
+  expect(restore.text).toMatch(/^the group "audit" +\d+ B$/m);
   expect([backup.code, restore.code]).toEqual([0, 0]);
 });
 

@@ -114,7 +114,8 @@ describe('three hosts', () => {
 
   it('refuse to open a group with other members', async () => {
     const hosts = await OpenedHosts.open();
-    await proposeText(await hosts.host('h1').openGroup('orders', { members: ['h1'] }), 'one');
+    await openMap(await hosts.host('h1').openGroup('orders', { members: ['h1'] }), 'notes').set('a', 1);
+    await expect.poll(() => hosts.host('h2').knownGroups.groupsNamed('orders')[0]?.isFounded).toBe(true);
 
     const other = hosts.host('h2').openGroup('orders', { members: ['h1', 'h2', 'h3'] });
 

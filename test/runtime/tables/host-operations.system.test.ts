@@ -103,11 +103,13 @@ it('refuses to remove a host if a group has lost another replica', async () => {
 it('removes a host although a former member of a group cannot read that group', async () => {
   const hosts = await OpenedHosts.open();
   await hosts.table('orders', options);
-  const members = ['h2', 'h3'] as const;
-  await Promise.all(members.map((name) => hosts.host(name).openGroup('pair', { members })));
-  // As if h2 had missed its removal, and the group had moved on to h1.
+  const open = (name: 'h1' | 'h2' | 'h3') => hosts.host(name).openGroup('moved', { priorities: { h1: 1 } });
+  const [one, two] = await Promise.all([open('h1'), open('h2'), open('h3')]);
+  await eventually('h1 leads', () => [one, two].every((node) => node.status().leaderId === 'h1'));
+  await two.close();
+  await whenPossible(() => one.reconfigure((['h2', 'h3'] as const).map((id) => ({ kind: 'remove', id }))));
+  await open('h2');
   await hosts.stop('h3');
-  await hosts.host('h1').openGroup('pair', { members: ['h1'] });
 
   await expect.poll(() => removeHost(hosts.host('h1'), 'h3').catch(String)).toBeUndefined();
 });
@@ -149,8 +151,12 @@ it('follows copies, and retires a host once enough others remain and it runs no 
   aborter.abort(new Error('Enough.'));
   await aborted;
   expect((await tablesStatus(h2)).hosts[0]).toMatchObject({ name: 'h1', state: 'active' });
+  const retirement = retireHost(h1, 'h1');
+  await statusWhen(h2, ({ hosts }) => hosts[0]?.state === 'retiring');
   await group.close();
-  await retireHost(h1, 'h1');
+  expect((await tablesStatus(h2)).problems.join()).toContain('runs the groups own');
+  await h1.removeGroup('own');
+  await retirement;
 
   await eventually('h1 stops', () => hasStopped(h1));
   expect(await settledLayout(h2)).toEqual(['h2,h3']);

@@ -2,6 +2,8 @@
 
 import type { KnownBug } from './known-bug.ts';
 
+const PRUNING = 'runtime/node/backup/prune-files.ts';
+
 export const lifeBugs: readonly KnownBug[] = [
   {
     id: 'name-founded-twice',
@@ -16,36 +18,41 @@ export const lifeBugs: readonly KnownBug[] = [
     id: 'backup-knows-only-own-groups',
     name: 'a backup does not look at the records of other hosts',
     why: 'It omits their groups without a word.',
-    simulation: { mode: 'life', check: 'backup', firstSeed: 1 },
+    simulation: { mode: 'life', check: 'backup', firstSeed: 2 },
     path: 'runtime/node/backup/host-data.ts',
-    from: '...groups.map(({ name }) => name),',
-    to: '',
+    from: '(known.hasNeverBegun(group, heard) ? [] : group.name)',
+    to: '(groupNames.includes(group.name) ? group.name : [])',
   },
   {
-    id: 'backup-trusts-one-round',
-    name: 'a backup reads each shard and group once, while they change',
+    id: 'backup-reads-each-in-turn',
+    name: 'a backup takes each shard and group as it is when its turn comes',
     why: 'It loses a row that moves between two of them.',
     simulation: { mode: 'life', check: 'cut', firstSeed: 1 },
-    path: 'runtime/node/backup/cut.ts',
-    from: 'isSingle || (await this.#read()) ? await this.#capture() : await this.#takeDuringPause();',
-    to: '(await this.#capture()) || true;',
+    changes: [
+      {
+        path: 'runtime/node/backup/held-shards.ts',
+        from: 'while (this.#ahead.length > 0 ||',
+        to: 'await this.scan.moveOn();\nwhile (this.#ahead.length > 0 ||',
+      },
+      {
+        path: 'runtime/node/backup/back-up.ts',
+        from: 'await copyGroup(group, captured,',
+        to: 'captured.source.close();\nawait copyGroup(group, await source.nodeOf(group).captureState(),',
+      },
+    ],
   },
   {
     id: 'kept-files-go-by-count',
     name: 'the oldest kept file is deleted whatever it has',
     why: 'It may be the last copy of a group whose hosts are down.',
-    simulation: { mode: 'life', check: 'last copy', firstSeed: 1 },
-    path: 'runtime/node/backup/prune-files.ts',
-    from: 'if (lastCopies.length === 0) return;',
-    to: 'if (lastCopies.length >= 0) return;',
-  },
-  {
-    id: 'jobs-replace-each-other',
-    name: 'a backup replaces a file that another job has written since it looked',
-    why: 'What only that file has is lost.',
-    simulation: { mode: 'life', check: 'last copy', firstSeed: 1 },
-    path: 'runtime/node/backup/rename-in-turn.ts',
-    from: 'if (target + digits !== stem) await',
-    to: 'if (target === stem) await',
+    simulation: { mode: 'life', check: 'last copy', firstSeed: 2 },
+    changes: [
+      {
+        path: PRUNING,
+        from: 'if (lastCopies.length === 0) return;',
+        to: 'if (lastCopies.length >= 0) return;',
+      },
+      { path: PRUNING, from: '(isComplete(outline) ? outlines.filter(isComplete) : outlines)', to: 'later' },
+    ],
   },
 ];

@@ -55,7 +55,7 @@ export const slowBugs: readonly KnownBug[] = [
     why: 'The copies fill the link, so that all other commands time out as well.',
     simulation: { mode: 'slow', check: 'resent', firstSeed: 20 },
     changes: [
-      { path: REQUESTS, from: 'if (!waits)\n', to: 'if (true)\n' },
+      { path: REQUESTS, from: 'if (!waits) return', to: 'if (true) return' },
       { path: REQUESTS, from: 'if (callId === undefined) return true;', to: 'return true;' },
       FIXED_WINDOW,
     ],

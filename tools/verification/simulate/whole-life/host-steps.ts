@@ -1,5 +1,6 @@
 /** Adds, retires and removes hosts, as in docs/library/tables.md. */
 
+import { dropTable } from '../../../../runtime/tables/drop-table.ts';
 import * as operations from '../../../../runtime/tables/host-operations.ts';
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { type Group, membersOf } from './data-set.ts';
@@ -26,6 +27,12 @@ export const settle: Step = (cluster) => {
     operator.note('wait until the cluster has settled');
     for (const table of tables)
       if (table.copies > members.length) await setCopies(cluster, table, members.length);
+    // Such a table is a problem until it is restored or dropped.
+    for (const name of without(cluster.unfinishedTables, ...tables.map((table) => table.name)))
+      await operator.insist(
+        `drop ${name}`,
+        onAnyHost(cluster, (host) => dropTable(host, name)),
+      );
     const expectSettled = onAnyHost(cluster, async (host) => {
       const { isSettled, problems, hosts } = await tablesStatus(host);
       const hasJoined = (id: string) => hosts.some(({ name }) => name === id);

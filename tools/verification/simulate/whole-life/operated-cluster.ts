@@ -43,6 +43,8 @@ export class Cluster {
   lastBackup: readonly string[] = [];
   /** The paths from which this cluster was restored. */
   restoredFrom: readonly string[] = [];
+  /** The tables that a restore has left out, because their own restore had not finished. */
+  unfinishedTables: readonly string[] = [];
   writeCount = 0;
   /** The one that has been unused for longest comes first. */
   readonly #spares: MemberMachine[];

@@ -142,6 +142,9 @@ async function restore(cluster: Cluster, paths: readonly string[], expected: Exp
   operator.note(`  on ${ids}: ${labelsIn(contents).join(', ')}; missing [${contents.missing}]`);
   cluster.generation += 1;
   cluster.restoredFrom = paths;
+  cluster.unfinishedTables = contents.missing.flatMap(
+    (line) => /"(.+)", which was being/.exec(line)?.[1] ?? [],
+  );
   await startRestored(cluster, restoredData(cluster, contents, expected));
 }
 

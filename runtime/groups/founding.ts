@@ -34,7 +34,8 @@ export function ownerAmong(groups: readonly KnownGroup[]): KnownGroup | undefine
 
 /** Why the host could never serve the existing group; null if it can. */
 export function reasonNotToJoin(group: KnownGroup, { host, founders, machine }: Opening): string | null {
-  if (founders.length > 0 && !isMemberOf(group, host))
+  const isMember = group.voters.length > 0 ? isMemberOf(group, host) : group.founders.includes(host);
+  if (founders.length > 0 && !isMember)
     return (
       `it exists on ${group.hosts.join(', ')}, and ${host} is not a member. Add ${host} with reconfigure, ` +
       'and open the group there with joinExisting: true. Or choose another name.'

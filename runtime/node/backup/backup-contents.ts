@@ -183,6 +183,7 @@ function isTorn(stored: readonly StoredItem[]): boolean {
     const sections = items.flatMap((item) => item.sections);
     const count = sections.length + items.filter((item) => 'group' in item.header).length;
     const isCut = 'isCut' in header && header.isCut === true && !sections.some(({ isLate }) => isLate);
+    if ('isCut' in header && !header.isCut) return true;
     return count > 1 && !isCut && !isSaved(header);
   });
 }

@@ -62,3 +62,41 @@ it('an upgraded host neither founds nor takes for deleted a group that only old 
   expect(n1.knownGroups.records.deletedHistories).toEqual([]);
   await expect(next.openMap(second, 'notes').get('a')).rejects.toThrow(/n2 has not.*previous release/);
 });
+
+it('a group that was moved before the upgrade, and has been closed since, is not overlooked', async () => {
+  const { library: earlier } = await loadRelease();
+  const cluster = await ThreeMembers.prepare('openHost');
+  const start = (id: string, library: Library) => cluster.start(id, library) as Promise<RaftHost>;
+  const [n1, n2] = await Promise.all([start('n1', earlier), start('n2', earlier), start('n3', earlier)]);
+  const options = { members: ['n1', 'n2'], priorities: { n1: 1 } };
+  const [audit] = await Promise.all([n1.openGroup('audit', options), n2.openGroup('audit', options)]);
+  await expect.poll(() => audit.status().leaderId).toBe('n1');
+  await whenPossible(() => audit.reconfigure([{ kind: 'remove', id: 'n2' }]));
+  await n2.removeGroup('audit');
+
+  const hosts: RaftHost[] = [];
+  for (const id of NAMES) hosts.push(await start(id, next));
+  const host = defined(hosts[1]);
+  await whenPossible(() => cluster.mapOn('n2').set('a', 1));
+
+  const { missing } = await whenPossible(() => next.backUp(host, newFile(), { allowMissing: true }));
+  expect(missing).toEqual(['the group "audit"']);
+});
+
+it('a group that is deleted while a host is rolled back is not missed', async () => {
+  const { library: earlier } = await loadRelease();
+  const cluster = await ThreeMembers.prepare('openHost');
+  const options = { machineVersionDelayMs: 3_600_000 };
+  const start = (id: string, library: Library) => cluster.start(id, library, options) as Promise<RaftHost>;
+  const [n1, , n3] = await Promise.all([start('n1', next), start('n2', earlier), start('n3', next)]);
+  const [stock, audit] = await Promise.all([
+    n1.openGroup('stock', { members: ['n1'] }),
+    n3.openGroup('audit', { members: ['n3'] }),
+  ]);
+  for (const group of [stock, audit]) await whenPossible(() => next.openMap(group, 'notes').set('a', 1));
+
+  await (await start('n3', earlier)).removeGroup('audit');
+
+  const missing = async () => (await next.backUp(n1, newFile(), { allowMissing: true })).missing;
+  await expect.poll(missing).toEqual([]);
+});

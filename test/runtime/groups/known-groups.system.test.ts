@@ -7,6 +7,7 @@ import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
+import { absencesOf, listDueGroups } from '../../../runtime/node/backup/host-data.ts';
 import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
 import { removeHost, retireHost } from '../../../runtime/tables/host-operations.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
@@ -209,6 +210,20 @@ it('a member that no host knows is refused', async () => {
   const { a } = await threeHosts();
 
   await expect(a.openGroup('orders', { members: ['a', 'b', 'cc'] })).rejects.toThrow('its member cc is in');
+});
+
+it('a backup that began without a majority takes no older group for a new one', async () => {
+  const { a, b, c } = await threeHosts();
+  await write(await c.openGroup('stock', { members: ['c'] }));
+  vi.spyOn(c.knownGroups, 'poll').mockImplementation(async () => new Set(['c']));
+  vi.spyOn(c, 'dialledMs', 'get').mockReturnValue(Number.NEGATIVE_INFINITY);
+  const due = await listDueGroups(c);
+  vi.restoreAllMocks();
+  await Promise.all([a, b].map(async (host) => write(await host.openGroup('audit'))));
+
+  const { missing } = await absencesOf(c, due, ['stock'], false);
+
+  expect(missing).toEqual([{ group: 'audit', hosts: ['a', 'b'] }]);
 });
 
 it('a group that begins during a backup does not fail it', async () => {

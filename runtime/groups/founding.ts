@@ -73,6 +73,9 @@ export function reasonNotToFound(
     const unknown = founders.filter((each) => !hosts.includes(each)).join(', ');
     return `it would have no majority without ${unknown}, which peers does not list, or which was removed. Correct members.`;
   }
+  const deleters = groups.flatMap(deletersOf);
+  if (!hasMajorityWithout(founders, deleters))
+    return `it was deleted on ${deleters.join(', ')}, which cannot use the name again. Choose another name.`;
   const stranger = founders.find((each) => !listed.includes(each));
   if (stranger !== undefined) return `its member ${stranger} is in the peers of no host. Correct members.`;
   const rival = groups.find((group) => exists(group) && !mayBeEqual(group.founders, founders));

@@ -34,6 +34,8 @@ export interface Surroundings {
   readonly promises?: PromiseRecord | undefined;
   /** Throws if the server must not start from what its storage has. */
   readonly checkImage?: ((image: DiskImage) => void) | undefined;
+  /** Called when the server is about to stop, while it still has a status. Must not throw. */
+  readonly onEnd?: (() => void) | undefined;
   /** While this is true, commands stay in the server's queue, except urgent ones. See `resumeCommands`. */
   readonly isPaused?: (() => boolean) | undefined;
 }

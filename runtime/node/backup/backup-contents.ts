@@ -202,7 +202,7 @@ function unsavedReplicaOf(group: string, copies: readonly StoredItem[], stored: 
   return `the surviving replica of ${labelOf({ group })} (run tables save again with --machines)`;
 }
 
-/** A host of an earlier release knows only its own groups, so its files cannot name those of lost hosts. */
+/** Only a majority of the hosts knows every group, and a recovery has lost that. */
 function warningsOf(
   stored: readonly StoredItem[],
   groups: readonly StoredItem<GroupHeader>[],
@@ -219,8 +219,8 @@ function warningsOf(
     ];
     return labels.length === 0 ? [] : `Only as recent as the backup ${file.path}: ${labels.join(', ')}.`;
   });
-  if (stored.some(({ header }) => isSaved(header) && 'deleted' in header)) return uses;
-  const unknown = 'A group that ran only on lost hosts is not among these, and cannot be named';
+  const unknown =
+    'A group that ran only on lost hosts cannot be named if the survivors have never heard of it';
   const hasBackup = backups.some(({ header }) => 'member' in header);
   return [hasBackup ? `${unknown}, unless the backup has it.` : `${unknown}. Add your last backup.`, ...uses];
 }

@@ -69,7 +69,10 @@ it('a group of a lost host comes from backups of any age, and the restore says s
   const next = await start(...saved, last, older);
 
   expect(alone).toMatch(/Cannot restore everything.*the group "audit"/);
-  expect(warnings).toEqual([`Only as recent as the backup ${older}: the group "audit".`]);
+  expect(warnings).toEqual([
+    expect.stringContaining('only on lost hosts'),
+    `Only as recent as the backup ${older}: the group "audit".`,
+  ]);
   expect(await read(next.h1, 'own')).toEqual(['wednesday', 'wednesday', 'wednesday']);
   expect((await read(next.h2, 'audit')).at(-1)).toBe('monday');
   expect((await backUp(next.h1, last, { allowMissing: true })).kept).toBeNull();

@@ -10,9 +10,10 @@ import { leavePage, openPage, sharedBrowser } from './opened-page.ts';
 it('the view Health shows the groups of hosts that have no leader, and which host to start', async () => {
   const hosts = await OpenedHosts.open();
   const host = hosts.host('h1');
+  const stock = await host.openGroup('stock', { members: ['h1'] });
+  await eventually(async () => stock.isReady()).toBe(true);
   await hosts.stop('h2');
   await host.openGroup('orders', { members: ['h1', 'h2'] });
-  await host.openGroup('stock', { members: ['h1'] });
   const inspector = await startInspector({
     hosts: [await serveHealth(() => hostHealth(host))],
     page: BUILT_PAGE,

@@ -181,6 +181,18 @@ it('retireHost refuses a host that a closed group needs, until the group is move
   await retireHost(a, 'c');
 });
 
+it('a group that is closed at once after a change of its members is known with the new ones', async () => {
+  const { a, b } = await threeHosts();
+  const options = { members: ['a', 'b'], priorities: { a: 1 } };
+  const [audit] = await Promise.all([a.openGroup('audit', options), b.openGroup('audit', options)]);
+  await expect.poll(() => audit.status().leaderId).toBe('a');
+  await whenPossible(() => audit.reconfigure([{ kind: 'remove', id: 'b' }]));
+
+  await audit.close();
+
+  expect(a.knownGroups.groupsNamed('audit')).toMatchObject([{ voters: ['a'] }]);
+});
+
 it('a replica that is left over after a deletion does not open, and says what to do', async () => {
   const { a, b, c } = await threeHosts();
   const [left, ...others] = await Promise.all([c, a, b].map((host) => host.openGroup('orders')));

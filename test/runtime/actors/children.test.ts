@@ -154,7 +154,8 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
 
   const movedTo = (state: string, version: number, renamed = {}): ActorsOptions => ({
     version,
-    migrate: (stored, { machineId }) => (machineId === 'm' ? { ...stored, value: state, renamed } : stored),
+    migrate: (stored, from) =>
+      from.machineId === 'm' && from.version < version ? { ...stored, value: state, renamed } : stored,
   });
   const twice = (children: object) => [children, children];
   const renaming = (before: object[], after = before) =>

@@ -75,6 +75,39 @@ describe.each(Object.keys(carriers) as (keyof typeof carriers)[])('an amount in 
   });
 });
 
+describe('a conversion that stays in the program', () => {
+  const migrate: ActorsOptions['migrate'] = (stored, { version }) =>
+    version < 2 ? { ...stored, context: { amount: stored.context.amount * 100 } } : stored;
+
+  it.each<[string, ActorsOptions]>([
+    ['migrate', { ...toCents, version: 3 }],
+    ['migrateData', { version: 3, migrate, migrateData }],
+  ])('does not run twice if %s ignores the version', async (name, options) => {
+    const { paidCents, deploy } = await shop('input');
+    await deploy(1, toCents).start('a', { amount: 500 });
+    const careless = deploy(1, options);
+    const { worker } = startWorker(careless);
+    const [problem] = await problemsOf(careless);
+    await worker.close();
+
+    const fixed = deploy(1, { version: 3, migrate, migrateData: (data) => data });
+    startWorker(fixed);
+    await fixed.resume('a');
+
+    expect(problem?.message).toContain(`${name} has changed the data of the version 2`);
+    await expect.poll(() => paidCents).toEqual([500]);
+  });
+
+  it('does not reach a child machine that it has not asked for', async () => {
+    const cluster = await startCluster();
+    const src = createMachine({ id: 'fee', context: { amount: 3 } });
+    const chart = createMachine({ id: 'm', context: { amount: 5 }, invoke: { src } });
+    await openActors(cluster, chart).start('a');
+
+    await expect(openActors(cluster, chart, toCents).getSnapshot('a')).rejects.toThrow('machineId "fee"');
+  });
+});
+
 it('the result of an older worker is converted for an actor that has moved on', async () => {
   const cluster = await startCluster();
   let finish: ((euros: number) => void) | undefined;

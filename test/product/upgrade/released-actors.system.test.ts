@@ -85,12 +85,17 @@ it.each(FORMATS)('the actors of format %i go on beside a released worker', async
 const CHILD_WITHOUT_UID = join(import.meta.dirname, 'fixtures/child-without-uid.json');
 
 describe('with a child machine,', () => {
-  function newChart(id = 'trial') {
+  function newChart(id = 'trial', isNotePlain = false) {
     const seen = { notes: 0, mailers: [] as AnyActorRef[] };
     const on = { remind: { actions: ['note', 'mail', 'note', 'mail', 'note'] }, end: 'over' };
     const trial = createMachine(
       { initial: 'free', states: { free: { on, after: { [DAY_MS]: 'over' } }, over: { type: 'final' } } },
-      { actions: { note: () => seen.notes++, mail: async ({ self }) => seen.mailers.push(self) } },
+      {
+        actions: {
+          note: isNotePlain ? () => seen.notes++ : async () => seen.notes++,
+          mail: async ({ self }) => seen.mailers.push(self),
+        },
+      },
     );
     const reply = { actions: sendTo(({ event }) => Object(event).to, { type: 'end' }) };
     const invoke = { id, src: 'trial', onDone: 'paying', onError: {} };
@@ -130,6 +135,19 @@ describe('with a child machine,', () => {
     expect(await effectsOf(released.openActors, openActors)).toEqual(expected);
   });
 
+  it('a worker finishes, in order, the steps within which the previous release has run actions', async () => {
+    const cluster = await startCluster();
+    const [before, after] = [newChart('trial', true), newChart()];
+    const old = released.openActors(cluster, before.plan);
+    await old.start('a');
+    await old.send('a', { type: 'remind' });
+
+    const { errors } = startWorker(openActors(cluster, after.plan));
+
+    await expect.poll(async () => (await old.metrics()).stored.tasks).toBe(0);
+    expect([after.seen.notes, after.seen.mailers.length, errors]).toEqual([3, 2, []]);
+  });
+
   it.each(['timer', 'reply'])(
     'a %s reaches a child that 0.3.0 has stored, after a change of its id',
     async (kind) => {
@@ -140,7 +158,10 @@ describe('with a child machine,', () => {
       onTestFinished(() => clock.mockRestore());
       const cluster = await clusterWith(record);
 
-      const deployed = openActors(cluster, newChart('renamed').plan);
+      const deployed = openActors(cluster, newChart('renamed').plan, {
+        version: 2,
+        migrate: (stored) => ({ ...stored, renamed: { trial: 'renamed' } }),
+      });
       if (kind === 'timer') await cluster.advance(2 * DAY_MS);
       else expect((await deployed.send('a', { type: 'look' })).value).toBe('trying');
       const reply = { type: 'reply', to: new Reference(mailer.address, mailer.path, mailer.uids) };
@@ -148,4 +169,18 @@ describe('with a child machine,', () => {
       expect((await deployed.send('a', kind === 'timer' ? { type: 'look' } : reply)).value).toBe('paying');
     },
   );
+});
+
+it('the children of invokes without names go on once these have the ids from the refusal', async () => {
+  const cluster = await startCluster();
+  const child = createMachine({ context: ({ input }) => ({ input }) });
+  const orderWith = (...invoke: object[]) =>
+    createMachine({ id: 'm', invoke } as never, { actors: { child } });
+  const [legal, finance] = ['legal', 'finance'].map((input) => ({ src: 'child', input }));
+  await released.openActors(cluster, orderWith({ ...legal }, { ...finance })).start('a');
+
+  const reordered = orderWith({ ...finance, id: '1.m' }, { ...legal, id: '0.m' });
+  const { children } = await openActors(cluster, reordered as AnyStateMachine).send('a', { type: 'look' });
+
+  expect(children['1.m'].getSnapshot().context).toEqual({ input: 'finance' });
 });

@@ -30,6 +30,11 @@ function parentOf(child: AnyStateMachine, id = 'first') {
   return chart({ id: 'parent', initial: 'waiting', states: { waiting, served: {} } }, { child });
 }
 
+const firstIsSecond: ActorsOptions = {
+  version: 2,
+  migrate: (stored) => ({ ...stored, renamed: { first: 'second' } }),
+};
+
 it.each([
   ['after', { after: { [3 * DAY_MS]: 'ended' } }],
   ['raise', { entry: raise({ type: 'end' }, { delay: 3 * DAY_MS }) }],
@@ -38,7 +43,7 @@ it.each([
   await openActors(cluster, parentOf(childWith(open))).start('a');
   await cluster.advance(2 * DAY_MS);
 
-  const deployed = openActors(cluster, parentOf(childWith(open), 'second'));
+  const deployed = openActors(cluster, parentOf(childWith(open), 'second'), firstIsSecond);
   await deployed.send('a', { type: 'look' });
   await cluster.advance(2 * DAY_MS);
 
@@ -54,7 +59,7 @@ describe.each(['parent', 'service'] as const)(
       const child = childWith(kind === 'self' ? asking : { invoke: { src: chart(asking) } });
       const cluster = await startCluster();
       const before = openActors(cluster, parentOf(child));
-      const parent = openActors(cluster, parentOf(child, 'second'));
+      const parent = openActors(cluster, parentOf(child, 'second'), firstIsSecond);
       const service = openActors(cluster, chart({ id: 'service', on: { reply } }));
       const { worker } = startWorker(before);
       await Promise.all([service.start('a'), before.start('a'), before.send('a', { type: 'again' })]);
@@ -71,52 +76,14 @@ describe.each(['parent', 'service'] as const)(
   },
 );
 
-describe('a deploy that could pair children in several ways', () => {
-  const child = chart({ context: ({ input }: { input: string }) => ({ input }) });
-  const orderWith = (...invoke: object[]) => chart({ id: 'order', invoke }, { child, other: child });
-  const [legal, finance] = [
-    { src: 'child', input: 'legal' },
-    { src: 'child', input: 'finance' },
-  ];
-  const other = { src: 'other' };
+it.each([
+  ['one source', 'child'],
+  ['inline sources', childWith({})],
+])('invokes with %s and no names are refused at the start', async (_, src) => {
+  const cluster = await startCluster();
+  const order = chart({ id: 'order', invoke: [{ src }, { src }] }, { child: childWith({}) });
 
-  async function deploy(invokes: object[], before: object[] = [legal, finance, other]) {
-    const cluster = await startCluster();
-    await openActors(cluster, orderWith(...before)).start('a');
-    return await openActors(cluster, orderWith(...invokes), { version: 2 }).getSnapshot('a');
-  }
-
-  it.each([
-    ['renames both', [{ ...finance, id: 'finance' }, { ...legal, id: 'legal' }, other]],
-    ['shifts both', [other, legal, finance]],
-    ['removes the first', [finance, other]],
-  ])('is refused by name if it %s', async (_, invokes) => {
-    await expect(deploy(invokes)).rejects.toMatchObject({
-      name: 'ChartChangedError',
-      message: expect.stringMatching(/of "child" could continue the child "[01].order" or "[01].order"/),
-    });
-  });
-
-  it.each([
-    ['shifts both down', [legal, finance], [other, legal, finance]],
-    [
-      'has the ids of other actors',
-      [
-        { ...legal, id: '1.order' },
-        { ...finance, id: '2.order' },
-      ],
-      [legal, finance],
-    ],
-    ['repeats a generated id', [{ ...finance, id: '1.order' }, other], [legal, finance, other]],
-  ])('is refused if it %s', async (_, invokes, before) => {
-    await expect(deploy(invokes, before)).rejects.toMatchObject({ name: 'ChartChangedError' });
-  });
-
-  it('is accepted once the invoke has the id of its stored child', async () => {
-    const snapshot = await deploy([other, { ...finance, id: '1.order' }]);
-
-    expect(snapshot?.children['1.order'].getSnapshot().context).toEqual({ input: 'finance' });
-  });
+  expect(() => openActors(cluster, order)).toThrow(/Give each an id.*"0\.order", "1\.order"/);
 });
 
 describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (depth) => {
@@ -126,7 +93,8 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
     input,
     ...more,
   });
-  const [legal, finance, other] = [invokeOf('legal'), invokeOf('finance'), invokeOf('other')];
+  const named = (...names: string[]) => names.map((systemId) => invokeOf(systemId, { systemId }));
+  const withIds = (...ids: string[]) => ids.map((id) => invokeOf(id, { id }));
 
   /** Starts one actor with each of the first two charts. `read` returns the inputs of their children by id. */
   async function startWith(...edits: [state: string, invoke: object[], options?: ActorsOptions][]) {
@@ -161,67 +129,45 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
   const renaming = (before: object[], after = before) =>
     startWith(['asking', before], ['review', after, movedTo('review', 2)]);
 
-  it('that renames their state go on with the new ids from migrate, and after a rollback', async () => {
-    const deploy = await renaming([legal, finance], [finance, legal]);
-    await expect(deploy('review', [finance, legal], movedTo('review', 2))).rejects.toThrow(
+  it('that renames their state go on with the new id from migrate, and after a rollback', async () => {
+    const invokes = [invokeOf('legal'), invokeOf('other')];
+    const deploy = await renaming(invokes, invokes.toReversed());
+    await expect(deploy('review', invokes.toReversed(), movedTo('review', 2))).rejects.toThrow(
       'machine "m": { value, context, renamed: { "0.m.asking": "<new id>", "1.m.asking": "<new id>" } }',
     );
 
-    const forth = movedTo('review', 3, { '0.m.asking': '1.m.review', '1.m.asking': '0.m.review' });
-    const back = movedTo('asking', 4, { '1.m.review': '0.m.asking', '0.m.review': '1.m.asking' });
-
     expect([
-      await deploy('review', [finance, legal], forth),
-      await deploy('asking', [legal, finance], back),
+      await deploy('review', invokes.toReversed(), movedTo('review', 3, { '#m.asking': '#m.review' })),
+      await deploy('asking', invokes, movedTo('asking', 4, { '#m.review': '#m.asking' })),
     ]).toEqual([
-      twice({ '0.m.review': 'finance', '1.m.review': 'legal' }),
-      twice({ '0.m.asking': 'legal', '1.m.asking': 'finance' }),
-    ]);
-  });
-
-  const named = (...names: string[]) => names.map((systemId) => invokeOf(systemId, { systemId }));
-  const inline = [legal, finance].map((invoke) => ({ ...invoke, src: child }));
-  const inlineWithIds = inline.map((invoke, at) => ({ ...invoke, id: `${at}.m.review` }));
-  const pinned = [invokeOf('finance', { id: '1.m.asking' }), invokeOf('legal', { id: '0.m.asking' })];
-
-  it.each([
-    ['reorders invokes with former ids', 'review', [legal, finance], pinned],
-    ['removes one of two invokes with former ids', 'review', [legal, finance], pinned.slice(0, 1)],
-    ['reorders inline invokes with ids', 'review', inlineWithIds, inlineWithIds.toReversed()],
-    ['removes the first of two inline invokes', 'review', inline, inline.slice(1)],
-    ['renames their state and replaces the first', 'asking', named('a', 'b'), named('c', 'b')],
-    ['renames their state and replaces the last', 'asking', named('a', 'b'), named('a', 'c')],
-  ])('that %s are refused with the advice to rename', async (_, state, before, after) => {
-    const deploy = await startWith([state, before]);
-
-    await expect(deploy('review', after, movedTo('review', 2))).rejects.toThrow(
-      new RegExp(`renamed: { "[01].m.${state}"`),
-    );
-  });
-
-  it.each([
-    ['of an only child, and renames its state', 'asking', ['a'], ['x']],
-    ['of both', 'review', ['a', 'b'], ['x', 'y']],
-  ])('that edits the systemId %s go on', async (_, state, before, after) => {
-    const deploy = await startWith([state, named(...before)]);
-
-    expect(await deploy('review', named(...after), movedTo('review', 2))).toEqual([
-      Object.fromEntries(before.map((input, at) => [`${at}.m.review`, input])),
+      twice({ '0.m.review': 'other', '1.m.review': 'legal' }),
+      twice({ '0.m.asking': 'legal', '1.m.asking': 'other' }),
     ]);
   });
 
   it.each([
-    ['stays inline', child],
-    ['gets a name', 'child'],
-  ])('that moves an inline source, which %s, go on with the advice', async (_, src) => {
-    const [before, after] = [child, src].map((src) => [legal, finance].map((one) => ({ ...one, src })));
-    const deploy = await renaming(before as object[], after);
-    const read = (renamed?: object) => deploy('review', after as object[], movedTo('review', 3, renamed));
-    await expect(read()).rejects.toThrow('renamed: { "0.m.asking": "<new id>", "1.m.asking": "<new id>" }');
+    ['replaces the first systemId', named('a', 'b'), named('c', 'b'), '0.m.s'],
+    ['replaces the last systemId', named('a', 'b'), named('a', 'c'), '1.m.s'],
+    ['replaces the only id', withIds('a'), withIds('c'), 'a'],
+  ])('that %s are refused with the advice to rename', async (_, before, after, id) => {
+    const deploy = await startWith(['s', before]);
 
-    expect(await read({ '0.m.asking': '0.m.review', '1.m.asking': '1.m.review' })).toEqual(
-      twice({ '0.m.review': 'legal', '1.m.review': 'finance' }),
-    );
+    await expect(deploy('s', after, movedTo('s', 2))).rejects.toThrow(`renamed: { "${id}": "<new id>" }`);
+  });
+
+  it('that reorders inline invokes with ids go on', async () => {
+    const invokes = withIds('legal', 'finance').map((invoke) => ({ ...invoke, src: child }));
+    const deploy = await startWith(['s', invokes], ['s', invokes.toReversed()]);
+
+    expect(await deploy('s', invokes.toReversed())).toEqual(twice({ legal: 'legal', finance: 'finance' }));
+  });
+
+  it('that gives an inline source a name go on with the advice', async () => {
+    const deploy = await startWith(['s', [invokeOf('legal', { src: child })]]);
+    const read = (renamed?: object) => deploy('s', withIds('legal'), movedTo('s', 2, renamed));
+    await expect(read()).rejects.toThrow('renamed: { "0.m.s": "<new id>" }');
+
+    expect(await read({ '0.m.s': 'legal' })).toEqual([{ legal: 'legal' }]);
   });
 
   it('that renames their state go on if the invokes have a systemId', async () => {
@@ -245,26 +191,16 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
     },
   );
 
-  it('that shifts the ids without a higher version are told apart by their children', async () => {
-    const deploy = await startWith(['s', [legal, finance, other]], ['s', [other, finance]]);
-    const migrate: ActorsOptions['migrate'] = (stored, { children = {} }) =>
-      children['0.m.s'] === 'child' ? { ...stored, renamed: { '0.m.s': null } } : stored;
-
-    expect(await deploy('s', [other, finance], { version: 2, migrate })).toEqual(
-      twice({ '0.m.s': 'other', '1.m.s': 'finance' }),
-    );
-  });
-
   it.each([
-    ['no invoke has', { '0.m.asking': 'typo' }],
-    ['an invoke of another source has', { '0.m.asking': '2.m.review' }],
-    ['another child gets', { '0.m.asking': '0.m.review', '1.m.asking': '0.m.review' }],
+    ['no invoke has', { a: 'typo', b: 'd' }],
+    ['an invoke of another source has', { a: 'other', b: 'd' }],
+    ['another child gets', { a: 'c', b: 'c' }],
   ])('are refused if migrate gives a child an id that %s', async (_, renamed) => {
-    const deploy = await renaming([legal, finance, other]);
+    const deploy = await startWith(['s', withIds('a', 'b', 'other')]);
 
-    const deployed = deploy('review', [legal, finance, other], movedTo('review', 3, renamed));
+    const deployed = deploy('s', withIds('c', 'd', 'other'), movedTo('s', 2, renamed));
 
-    await expect(deployed).rejects.toThrow(/the unused ids that fit it .*"1.m.review"]/);
+    await expect(deployed).rejects.toThrow(/no place for "a".*its unused ids are \["c"/);
   });
 });
 
@@ -397,9 +333,11 @@ describe('the advice of a refusal works for', () => {
     await deploy('old').send('a', { type: 'a' });
     const timer = (days: number, state: string) => `xstate.after.${days * DAY_MS}.${state}`;
     await expect(deploy('new').send('a', look)).rejects.toThrow(`"${timer(3, 'old.a')}": "<new id>"`);
-    const renamed = Object.fromEntries([3, 9].map((days) => [timer(days, 'old.a'), timer(days, 'new.a')]));
+    const renamed = { '#old.a': '#new.a', '#old.b': '#new.b' };
     const mistyped = { ...renamed, [timer(3, 'old.b')]: 'typo' };
-    await expect(deploy('new', mistyped).send('a', look)).rejects.toThrow('to "typo", but the unused ids');
+    await expect(deploy('new', mistyped).send('a', look)).rejects.toThrow(
+      `no place for "${timer(3, 'old.b')}"`,
+    );
 
     await cluster.advance(2 * DAY_MS);
 

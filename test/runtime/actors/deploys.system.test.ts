@@ -80,7 +80,7 @@ describe('a deploy', () => {
 
     const second = deploy(
       { fresh: state },
-      { version: 2, migrate: (stored) => ({ ...stored, value: 'fresh' }) },
+      { version: 2, migrate: (stored) => ({ ...stored, value: 'fresh', renamed: { '#m.old': '#m.fresh' } }) },
     );
     startWorker(second);
     await second.waitFor('a', ({ context }) => context.result === 7);
@@ -102,7 +102,10 @@ describe('a deploy', () => {
   });
 
   const jobs = ['x', 'y', 'z'];
-  const jobLists = jobs.flatMap((first) => [[first], ...jobs.map((second) => [first, second])]);
+  const jobLists = jobs.flatMap((first) => [
+    [first],
+    ...jobs.flatMap((second) => (second === first ? [] : [[first, second]])),
+  ]);
   it.each(jobLists.flatMap((after) => [1, 2].map((version) => ({ after, version }))))(
     'from the invokes x and y to $after, at version $version, never confuses or loses a result',
     async ({ after, version }) => {
@@ -163,6 +166,27 @@ describe('a deploy', () => {
     expect((await second.waitFor('a', isDone)).value).toBe('end');
   });
 
+  it('that gives an active state a substate with an entry action is refused', async () => {
+    const { deploy } = await deployed({ waiting: {} });
+
+    const second = deploy({ waiting: { initial: 'new', states: { new: { entry: assign({ fee: 5 }) } } } });
+
+    await expect(second.send('a', touch)).rejects.toThrow('"m.waiting.new" without taking the entry actions');
+  });
+
+  it('that adds a field to the context is refused until migrate adds it', async () => {
+    const cluster = await startCluster();
+    const deploy = (context: object, options?: ActorsOptions) =>
+      openActors(cluster, createMachine({ id: 'm', context }), options);
+    await deploy({ cents: 5 }).start('a');
+    await expect(deploy({ cents: 0, fee: 1 }).getSnapshot('a')).rejects.toThrow('lacks the field "fee"');
+
+    const migrate = ({ value, context }: StoredPosition) => ({ value, context: { ...context, fee: 1 } });
+    const snapshot = await deploy({ cents: 0, fee: 1 }, { version: 2, migrate }).getSnapshot('a');
+
+    expect(snapshot?.context).toEqual({ cents: 5, fee: 1 });
+  });
+
   it('cannot leave an active actor in a final state', async () => {
     const { deploy } = await deployed({ waiting: {} });
 
@@ -211,7 +235,9 @@ describe('a timer whose delay was computed', () => {
     ['its state is renamed', { paid: { after: { left: 'end' } } }, { left: () => 99 * DAY_MS }],
   ])('keeps its deadline if %s', async (_, states, delays) => {
     const { cluster, deploy } = await onDay20({ active: { after: { left: 'end' } } });
-    const migrate = () => ({ value: Object.keys(states)[0] as string, context: {} });
+    const [value = ''] = Object.keys(states);
+    const renamed = { 'xstate.after.left.m.active': `xstate.after.${Object.keys(delays)}.m.${value}` };
+    const migrate = () => ({ value, context: {}, renamed });
     const edited = deploy(states, { version: 2, migrate }, { delays });
     await edited.send('a', touch);
 
@@ -234,20 +260,24 @@ describe('a timer whose delay was computed', () => {
       { delays: { rest: () => 30 * DAY_MS } },
     );
 
-    await expect(edited.send('a', touch)).rejects.toThrow('not clear which timer is which');
+    await expect(edited.send('a', touch)).rejects.toThrow('the chart has no place for');
   });
 
-  it('is refused beside another edit, and counts from now at a higher version', async () => {
-    const { deploy } = await onDay20({ active: { after: { left: 'end', [40 * DAY_MS]: {} } } });
-    const edit = (version: number) =>
+  it('is refused under another name, and counts from now once migrate has dropped it', async () => {
+    const { cluster, deploy } = await onDay20({ active: { after: { left: 'end' } } });
+    const edit = (renamed: Record<string, null>) =>
       deploy(
-        { active: { after: { rest: 'end', [50 * DAY_MS]: {} } } },
-        { version },
-        { delays: { rest: () => 10 * DAY_MS } },
+        { active: { after: { rest: 'end' } } },
+        { version: 2, migrate: (stored) => ({ ...stored, renamed }) },
+        { delays: { rest: () => 20 * DAY_MS } },
       );
+    await expect(edit({}).send('a', touch)).rejects.toThrow('the chart has no place for');
 
-    await expect(edit(1).send('a', touch)).rejects.toThrow('not clear which timer is which');
-    expect((await edit(2).send('a', touch)).status).toBe('active');
+    const fixed = edit({ 'xstate.after.left.m.active': null });
+    await fixed.send('a', touch);
+    await cluster.advance(15 * DAY_MS);
+
+    expect((await fixed.send('a', touch)).status).toBe('active');
   });
 });
 
@@ -261,7 +291,7 @@ describe.each<[string, AnyStateNodeConfig, AnyStateNodeConfig]>([
   const actors = {
     job: fromPromise(async () => {}),
     broken: fromPromise(() => Promise.reject(new Error('down'))),
-    thrower: createMachine({ after: { [DAY_MS]: { actions: () => JSON.parse('{') } } }),
+    thrower: createMachine({ invoke: { src: fromPromise(() => Promise.reject(new Error('down'))) } }),
     child: createMachine({ initial: 'a', states: { a: { after: { [DAY_MS]: 'b' } }, b: { type: 'final' } } }),
   };
 

@@ -7,6 +7,7 @@ import {
   type AnyStateMachine,
   assign,
   createMachine,
+  enqueueActions,
   forwardTo,
   fromPromise,
 } from 'xstate';
@@ -47,9 +48,16 @@ describe('an action of a child whose parent has an onError', () => {
     createMachine({ initial: 'a', states: { a: { invoke: { src, onDone: 'b' } }, b: final } });
 
   it.each([
-    ['through another function', paymentWith(decline)],
+    ['inline', paymentWith(decline)],
     ['under a name', paymentWith('decline').provide({ actions: { decline } })],
     ['in a grandchild', between(paymentWith(decline))],
+  ])('is refused at the start if it is not async, %s', async (_, payment) => {
+    await expect(open(orderWith(payment))).rejects.toThrow(/declare it async.*wrap it in enqueueActions/);
+  });
+
+  it.each([
+    ['in enqueueActions', paymentWith(enqueueActions(decline))],
+    ['in a grandchild', between(paymentWith(enqueueActions(decline)))],
     ['in assign', paymentWith(assign(decline))],
   ])('takes it within the step if it throws %s', async (_, payment) => {
     const { orders } = await open(orderWith(payment));
@@ -57,52 +65,24 @@ describe('an action of a child whose parent has an onError', () => {
     expect((await orders.start('a')).value).toBe('unpaid');
   });
 
-  it('runs once for each actor, and not for a start that is repeated', async () => {
-    const calls: string[] = [];
-    const { orders } = await open(
-      orderWith(paymentWith(({ self }: Scope) => calls.push(self._parent?.id ?? ''))),
-    );
+  it('has its effect once, after the commit, despite conflicts', async () => {
+    const calls: { key: string; count: number }[] = [];
+    const count = assign({ count: ({ context }) => context.count + 1 });
+    const mail = async ({ self, context }: Scope & { context: { count: number } }) =>
+      calls.push({ key: self.sessionId, ...context });
+    const src = createMachine({ context: { count: 0 }, on: { mail: { actions: [count, mail] } } } as never);
+    const on = { mail: { actions: forwardTo('mailer') } };
+    const order = createMachine({ id: 'order', invoke: { id: 'mailer', src, onError: {} }, on });
+    const { cluster, orders } = await open(order);
+    await orders.start('a');
+    await Promise.all([1, 2, 3].map(() => openActors(cluster, order).send('a', { type: 'mail' })));
+    expect(calls).toEqual([]);
 
-    for (const id of ['a', 'a', 'b']) await orders.start(id);
+    startWorker(orders);
 
-    expect(calls).toEqual(['a', 'b']);
+    await expect.poll(() => calls.map(({ count }) => count)).toEqual([1, 2, 3]);
+    expect(new Set(calls.map(({ key }) => key)).size).toBe(3);
   });
-
-  type Mail = (call: { key: string; count: number }) => unknown;
-  type Step = Scope & { context: { count: number } };
-  it.each<[string, (mail: Mail) => (step: Step) => unknown]>([
-    [
-      'itself',
-      (mail) =>
-        ({ self, context }) =>
-          mail({ key: self.sessionId, ...context }),
-    ],
-    [
-      'in a promise',
-      (mail) =>
-        ({ self, context }) =>
-          Promise.resolve().then(() => mail({ key: self.sessionId, ...context })),
-    ],
-  ])(
-    'has its effect once, after the commit, if it reads its key %s, despite conflicts',
-    async (_, action) => {
-      const calls: Parameters<Mail>[0][] = [];
-      const count = assign({ count: ({ context }) => context.count + 1 });
-      const actions = [count, action((call) => calls.push(call))];
-      const src = createMachine({ context: { count: 0 }, on: { mail: { actions } } } as never);
-      const on = { mail: { actions: forwardTo('mailer') } };
-      const order = createMachine({ id: 'order', invoke: { id: 'mailer', src, onError: {} }, on });
-      const { cluster, orders } = await open(order);
-      await orders.start('a');
-      await Promise.all([1, 2, 3].map(() => openActors(cluster, order).send('a', { type: 'mail' })));
-      expect(calls).toEqual([]);
-
-      startWorker(orders);
-
-      await expect.poll(() => calls.map(({ count }) => count)).toEqual([1, 2, 3]);
-      expect(new Set(calls.map(({ key }) => key)).size).toBe(3);
-    },
-  );
 
   it('runs after the commit if it is async', async () => {
     const calls: string[] = [];
@@ -114,63 +94,9 @@ describe('an action of a child whose parent has an onError', () => {
     await expect.poll(() => calls).toEqual(['mail']);
   });
 
-  it.each([
-    ['not again if that resolves', () => Promise.resolve(), 1],
-    ['again if that rejects', () => Promise.reject(new Error('down')), 2],
-  ])('is called within the step if it returns a promise, and %s', async (_, first, expected) => {
-    let calls = 0;
-    const { orders } = await open(
-      orderWith(paymentWith(() => (++calls === 1 ? first() : Promise.resolve()))),
-    );
-    await orders.start('a');
-    expect(calls).toBe(1);
-
-    startWorker(orders);
-
-    await expect.poll(async () => (await orders.metrics()).stored.tasks).toBe(0);
-    expect(calls).toBe(expected);
-  });
-
-  it('takes it if it throws only sometimes, and otherwise returns a promise', async () => {
-    let isDeclined = false;
-    const check = () => {
-      assert(!isDeclined);
-      return Promise.resolve();
-    };
-    const { orders } = await open(orderWith(paymentWith(check)));
-    expect((await orders.start('a')).value).toBe('shipped');
-
-    isDeclined = true;
-
-    expect((await orders.start('b')).value).toBe('unpaid');
-  });
-
-  it('gets a key in work that it leaves running', async () => {
-    const keys: string[] = [];
-    const mail = ({ self }: Scope) => queueMicrotask(() => keys.push(self.sessionId));
-    const { orders } = await open(orderWith(paymentWith(mail)));
-
-    await orders.start('a');
-
-    expect(keys).toEqual([expect.any(String)]);
-  });
-
-  it('leaves its data intact for the worker if it is interrupted', async () => {
-    const posts: unknown[] = [];
-    const post = ({ context, self }: Scope & { context: { lines: number[] } }) =>
-      posts.push([context.lines.splice(0), self.sessionId]);
-    const payment = paymentWith([assign(() => ({ lines: [1, 2] })), 'post']);
-    const { orders } = await open(orderWith(payment.provide({ actions: { post: post as never } })));
-    startWorker(orders);
-
-    await orders.start('a');
-
-    await expect.poll(() => posts).toEqual([[[1, 2], expect.any(String)]]);
-  });
-
   it('stops the children of its machine when it throws', async () => {
     const src = createMachine({ after: { 1000: { actions: () => {} } } });
-    const payment = createMachine({ invoke: { src }, on: { fail: { actions: decline } } });
+    const payment = createMachine({ invoke: { src }, on: { fail: { actions: enqueueActions(decline) } } });
     const on = { fail: { actions: forwardTo('payment') } };
     const invoke = { id: 'payment', src: payment, onError: {} };
     const { cluster, orders } = await open(createMachine({ id: 'order', invoke, on }));
@@ -193,13 +119,13 @@ describe('an action of a child whose parent has an onError', () => {
   it('fails the step if raftchart refuses what it does', async () => {
     const send = ({ system }: { system: { get(id: string): AnyActorRef } }) =>
       system.get('ledger/a').send({ type: 'book' });
-    const { orders } = await open(orderWith(paymentWith(send)));
+    const { orders } = await open(orderWith(paymentWith(enqueueActions(send))));
 
     await expect(orders.start('a')).rejects.toThrow('the event would not be stored');
   });
 
   it('fails the step if that onError is not taken, instead of ending the actor', async () => {
-    const invoke = { src: paymentWith(decline), onError: { guard: () => false } };
+    const invoke = { src: paymentWith(enqueueActions(decline)), onError: { guard: () => false } };
     const { orders } = await open(createMachine({ id: 'order', invoke }));
 
     await expect(orders.start('a')).rejects.toThrow('declined');
@@ -347,16 +273,16 @@ describe('a named action', () => {
     return errors.map(String);
   }
 
-  it('runs in the worker if the sender has a placeholder, and not again if it has the same', async () => {
+  it('runs in the worker if the sender has a placeholder, and keeps its place', async () => {
     const calls: string[] = [];
-    const shared = { same: () => calls.push('same'), stored: async () => calls.push('stored') };
+    const shared = { stored: async () => calls.push('stored') };
 
     await run(
       { first() {}, ...shared, last() {} },
-      { first: () => calls.push('first'), ...shared, last: () => calls.push('last') },
+      { first: async () => calls.push('first'), ...shared, last: async () => calls.push('last') },
     );
 
-    expect(calls).toEqual(['same', 'first', 'stored', 'last']);
+    expect(calls).toEqual(['first', 'stored', 'last']);
   });
 
   describe('for which the sender has a placeholder,', () => {
@@ -416,16 +342,16 @@ describe('a named action', () => {
     });
   });
 
-  it.each(['within', 'after'])(
-    'runs once, and is reported, if it changes its context %s the step',
-    async (when) => {
-      let runs = 0;
-      const push = (scope: object) => Object(scope).context.items.push(++runs);
-      const add = when === 'within' ? push : async (scope: object) => push(scope);
+  it('that changes its context runs once, and becomes a problem', async () => {
+    let runs = 0;
+    const { orders } = await open(
+      orderOf({ add: async (scope: object) => Object(scope).context.items.push(++runs) }),
+    );
+    await orders.start('a');
 
-      const errors = await run({ add }, { add });
+    startWorker(orders);
 
-      expect([runs, errors]).toEqual([1, [expect.stringContaining('"add" has changed its copy')]]);
-    },
-  );
+    const message = expect.stringContaining('"add" has changed its copy');
+    expect([await problemsOf(orders), runs]).toMatchObject([[{ message, retryInMs: undefined }], 1]);
+  });
 });

@@ -10,6 +10,3 @@ const seeds = Array.from(
 );
 
 it.each(seeds)("a durable actor has the states and effects of XState's own: seed %i", compareWithXState);
-
-it("a child's guard that throws on a renamed delay reaches onError, as in XState: seed 335", () =>
-  compareWithXState(335));

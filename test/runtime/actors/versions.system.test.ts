@@ -198,7 +198,7 @@ describe('after a reminder has fired, an edit of the delays', () => {
     return { cluster, deploy };
   }
 
-  it.each([[[2, 3]], [[1, 7]]])('to %j days is clear', async (days) => {
+  it.each([[[2, 3]], [[1, 7]], [[2, 7]], [[5, 3]]])('to %j days repeats no reminder', async (days) => {
     const { cluster, deploy } = await reminded();
     await cluster.advance(6 * DAY_MS);
 
@@ -208,26 +208,21 @@ describe('after a reminder has fired, an edit of the delays', () => {
     expect((await edited.waitFor('a', isDone)).context.reminders).toBe(1);
   });
 
-  it.each([[[3, 7]], [[2, 7]], [[5, 3]]])(
-    'to %j days is refused, until the version is raised',
-    async (days) => {
-      const { cluster, deploy } = await reminded();
-      await expect(deploy(days).getSnapshot('a')).rejects.toThrow('it is not clear which timer is which');
-      await cluster.advance(6 * DAY_MS);
+  it('is refused if the reminder takes the delay of the deadline', async () => {
+    const { deploy } = await reminded();
 
-      const raised = deploy(days, { version: 2 });
-      startWorker(raised);
-
-      await raised.waitFor('a', isDone);
-    },
-  );
+    await expect(deploy([3, 7], { version: 2 }).getSnapshot('a')).rejects.toThrow('has no place for');
+  });
 });
 
-it('a deadline in the place of a reminder that has fired is refused, and fires in a new version', async () => {
+it('a deadline in the place of a reminder that has fired is refused, until migrate drops that', async () => {
   const cluster = await startCluster();
-  const deploy = (after: object, version: number) => {
+  const deploy = (after: object, version: number, renamed = {}) => {
     const states = { open: { after }, closed: { type: 'final' } };
-    return openActors(cluster, createMachine({ id: 'm', initial: 'open', states } as never), { version });
+    return openActors(cluster, createMachine({ id: 'm', initial: 'open', states } as never), {
+      version,
+      migrate: (stored) => ({ ...stored, renamed }),
+    });
   };
   const before = deploy({ [DAY_MS]: {} }, 1);
   await before.start('a');
@@ -236,31 +231,36 @@ it('a deadline in the place of a reminder that has fired is refused, and fires i
 
   for (const day of [1, 2]) {
     const after = { [day * DAY_MS]: 'closed' };
-    await expect(deploy(after, 1).getSnapshot('a')).rejects.toThrow('does something else');
+    await expect(deploy(after, 2).getSnapshot('a')).rejects.toThrow('the chart has no place for');
   }
-  const raised = deploy({ [2 * DAY_MS]: 'closed' }, 2);
+  const raised = deploy({ [2 * DAY_MS]: 'closed' }, 2, { [`xstate.after.${DAY_MS}.m.open`]: null });
+  await raised.send('a', { type: 'touch' });
+  await cluster.advance(3 * DAY_MS);
   startWorker(raised);
-  await raised.resume('a');
 
   await raised.waitFor('a', isDone);
 });
 
 it('a history of a state that was renamed is not dropped in silence', async () => {
   const cluster = await startCluster();
-  const deploy = (name: string, version = 1) => {
+  const deploy = (name: string, version = 1, renamed = {}) => {
     const running = {
       initial: name,
       states: { [name]: {}, last: { type: 'history' } },
       on: { pause: 'paused' },
     };
     const states = { running, paused: { on: { resume: 'running.last' } } };
-    return openActors(cluster, createMachine({ id: 'm', initial: 'running', states } as never), { version });
+    return openActors(cluster, createMachine({ id: 'm', initial: 'running', states } as never), {
+      version,
+      migrate: (stored) => ({ ...stored, renamed }),
+    });
   };
   await deploy('pack').start('a');
   await deploy('pack').send('a', { type: 'pause' });
 
-  await expect(deploy('packing').getSnapshot('a')).rejects.toThrow('a history of the state "m.running.pack"');
-  expect((await deploy('packing', 2).send('a', { type: 'resume' })).value).toEqual({ running: 'packing' });
+  await expect(deploy('packing', 2).getSnapshot('a')).rejects.toThrow('no place for "#m.running.pack"');
+  const fixed = deploy('packing', 2, { '#m.running.pack': '#m.running.packing' });
+  expect((await fixed.send('a', { type: 'resume' })).value).toEqual({ running: 'packing' });
 });
 
 it('a promise that migrate has dropped does not start', async () => {

@@ -29,7 +29,7 @@ export const actorBugs: readonly KnownBug[] = [
     why: 'After an outage, orders are charged and then cancelled.',
     simulation: { mode: 'actors', check: 'too late', firstSeed: 19 },
     path: runner,
-    from: 'this.#task.isCurrent !== true ||',
+    from: 'this.#task.isCurrent === true &&',
     to: '',
   },
   {

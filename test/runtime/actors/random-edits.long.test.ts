@@ -1,0 +1,3 @@
+/** Tries more edits. */
+
+import './random-edits.system.test.ts';

@@ -54,7 +54,7 @@ function networkBounds({ network = {} }: System, { model: { links } }: SearchRes
   const { order, loss, capacity, duplicates = 0 } = network;
   const arrival = order === 'fifo' ? 'in the order of each link' : 'in any order';
   return [
-    `Messages arrive ${arrival}${loss === 0 ? ', and links lose none' : ', or are lost'}. ${duplicateBound(duplicates)}`,
+    `Messages arrive ${arrival}${loss === 0 ? ', and only a crash loses any' : ', or are lost'}. ${duplicateBound(duplicates)}`,
     ...(order === 'fifo' && duplicates > 0
       ? [
           "A duplicate directly follows its original. To let it arrive after later messages, use order: 'any'.",

@@ -150,7 +150,19 @@ export class NaiveExplorer {
     const type = event.kind === 'outside' ? event.event.type : '';
     const done = [`${actor} ${event.kind === 'timer' ? event.id : type}`];
     const from = { ...world, crashes: world.crashes + Number(isCrash) };
-    this.#step(node, from, { actor, event }, { done, isFault: isCrash || type === rejected });
+    const isFault = isCrash || type === rejected;
+    for (const messages of isCrash ? this.#survivors(world.messages, actor) : [world.messages])
+      this.#step(node, { ...from, messages }, { actor, event }, { done, isFault });
+  }
+
+  /** On reliable links, a crash loses any messages of the actor, but leaves no gap in a FIFO link. */
+  #survivors(messages: readonly Message[], actor: string): readonly (readonly Message[])[] {
+    const { order, loss } = this.#system.given.network ?? {};
+    const [first, ...rest] = messages;
+    if (first === undefined || loss !== 0) return [messages];
+    const kept = this.#survivors(rest, actor).map((others) => [first, ...others]);
+    const others = rest.filter((one) => order !== 'fifo' || linkOf(one) !== linkOf(first));
+    return first.event.from === actor ? [...kept, ...this.#survivors(others, actor)] : kept;
   }
 
   #exploreMessage(node: NaiveNode, index: number): void {

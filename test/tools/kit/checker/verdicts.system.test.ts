@@ -151,6 +151,55 @@ describe('crashes', () => {
 
     expect([0, 1].map((crashes) => check({ ...definition, crashes }).verdict)).toEqual(['safe', 'unsafe']);
   });
+
+  describe.each(['any', 'fifo'] as const)('on reliable links with the order %s', (order) => {
+    /** The receiver does not wait for the message after its own crash. */
+    const stored =
+      (first: object) =>
+      ({ input }: { input: object }) => ({ ...first, ...input });
+    const receiver = machine({
+      context: stored({ starts: 0, count: 0 }),
+      entry: assign({ starts: ({ context }) => context.starts + 1 }),
+      on: { First: { actions: assign({ count: 1 }) } },
+    });
+    const checkShop = (always: readonly object[]) =>
+      check({
+        actors: {
+          shop: machine({
+            context: stored({ isPaid: false }),
+            initial: 'starting',
+            states: { starting: { always: [...always, { target: 'open' }] }, open: {} },
+            on: {
+              Pay: {
+                guard: ({ context }: { context: { isPaid: boolean } }) => !context.isPaid,
+                actions: [assign({ isPaid: true }), send('First')],
+              },
+            },
+          }),
+          receiver,
+        },
+        outside: { shop: [{ type: 'Pay' }] },
+        network: { loss: 0, order },
+        crashes: 1,
+        disk: { shop: ['isPaid'], receiver: ['starts'] },
+        leadsTo: {
+          'a paid order is shipped': [
+            ({ shop }) => shop?.context.isPaid,
+            (now) => now.receiver?.context.count > 0 || now.receiver?.context.starts > 1,
+          ],
+        },
+      });
+
+    it('lose what the actor has saved but not yet sent', () => {
+      expect(checkShop([]).text).toMatch(/^UNSAFE.*crashes and restarts.*Messages lost: First to receiver/s);
+    });
+
+    it('do not lose what the actor sends when it restarts', () => {
+      const guard = ({ context }: { context: { isPaid: boolean } }) => context.isPaid;
+
+      expect(checkShop([{ guard, target: 'open', actions: send('First') }]).verdict).toBe('safe');
+    });
+  });
 });
 
 describe('timers', () => {

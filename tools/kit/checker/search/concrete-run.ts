@@ -14,7 +14,7 @@ import { durationOf, type Zone, Zones } from './zones.ts';
  * are repeated until there are enough messages for these moves, and for those in `then`.
  */
 export function movesTo(
-  { graph: { steps } }: Model,
+  { graph: { steps }, links }: Model,
   last: Reached,
   permutation: number,
   then: readonly Move[],
@@ -31,7 +31,8 @@ export function movesTo(
   };
   const prepend = (move: Move) => {
     account(move, renamed);
-    backward.push({ kind: move.kind, input: renamed(move.input) });
+    const survivors = move.survivors && { survivors: links.renamed(move.survivors, permutation) };
+    backward.push({ kind: move.kind, input: renamed(move.input), ...survivors });
   };
   for (const move of [...then].reverse()) account(move, (input) => input);
   for (let state = last; state.parent !== null; state = state.parent) {
@@ -88,7 +89,7 @@ export class Replay {
     return this;
   }
 
-  #take({ kind, input }: Move): Obstacle | null {
+  #take({ kind, input, survivors }: Move): Obstacle | null {
     const { graph, links } = this.#model;
     const isMessage = graph.steps.eventOf(input).kind === 'message';
     if (isMessage && !links.arrivals(this.inFlight).includes(input)) return 'messages';
@@ -97,6 +98,7 @@ export class Replay {
       this.lost.push(graph.steps.messageOf(input));
       return null;
     }
+    if (survivors !== undefined) this.#loseUnsent(graph.steps.actorOf(input), survivors);
     const transition = graph.transition(this.control as Control, input, kind);
     const zone = this.#zones.after(this.zone, transition.step);
     if (zone === null) return 'timers';
@@ -106,6 +108,20 @@ export class Replay {
     this.inFlight = links.with(this.inFlight, transition.step.sent) ?? this.inFlight;
     this.#taken.push(transition);
     return null;
+  }
+
+  /** Of each message of the actor, keeps as many copies as survive. The earliest ones do. */
+  #loseUnsent(actor: number, survivors: InFlight): void {
+    const { steps } = this.#model.graph;
+    const kept: number[] = [];
+    for (const entry of this.inFlight) {
+      const message = messageIn(entry);
+      const isLost =
+        steps.senderOf(message) === actor && countOf(kept, message) >= countOf(survivors, message);
+      if (isLost) this.lost.push(steps.messageOf(message));
+      else kept.push(entry);
+    }
+    this.inFlight = kept;
   }
 }
 

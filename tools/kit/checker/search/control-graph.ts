@@ -9,6 +9,7 @@ import type { System } from '../system.ts';
 import type { Behaviour } from '../system-behaviour.ts';
 import type { SystemViolation } from '../violation.ts';
 import type { Symmetry } from './interchangeable-actors.ts';
+import type { InFlight } from './links.ts';
 import { type Step, Steps } from './numbered-steps.ts';
 import { type Judgement, Properties, undecided } from './properties.ts';
 
@@ -48,6 +49,8 @@ export interface Move {
   readonly input: number;
   /** The resulting step, if it is known. A loss has none. */
   readonly step?: Step;
+  /** For a crash that loses messages of the actor, the messages that stay in flight. */
+  readonly survivors?: InFlight;
 }
 
 /** A violation in the run whose actors are renamed by the permutation. */

@@ -130,8 +130,15 @@ export class LassoSearch {
       const isConsumed = delivered !== null && edge.kind === 'step';
       for (const rest of isConsumed ? this.#without(source.inFlight, delivered) : [source.inFlight])
         this.#take(source, edge, rest);
+      for (const survivors of links.afterLoss(source.inFlight, edge.step, this.#options.threshold))
+        this.#take(source, { ...edge, survivors }, survivors);
     }
-    for (const input of this.#losesImplicitly ? [] : arrivals) {
+    if (!this.#losesImplicitly) this.#lose(source, arrivals);
+  }
+
+  #lose(source: LassoNode, arrivals: readonly number[]): void {
+    const { links } = this.#options.model;
+    for (const input of arrivals) {
       if (!links.mayLose(source.node.control, input)) continue;
       const move = { kind: 'loss', input } as const;
       for (const inFlight of this.#without(source.inFlight, input)) {

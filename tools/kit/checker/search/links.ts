@@ -2,7 +2,7 @@
 
 import type { Network } from '../system.ts';
 import type { Control } from './control-graph.ts';
-import type { Steps } from './numbered-steps.ts';
+import type { Step, Steps } from './numbered-steps.ts';
 
 /**
  * Has the entry 2m for each copy of the message m, or the single entry 2m + 1 for "many copies". On unordered
@@ -62,6 +62,26 @@ export class Links {
   /** Even a reliable link does not deliver to an actor while it is down. */
   mayLose({ recovering }: Control, message: number): boolean {
     return this.isLossy || ((recovering >> this.#steps.actorOf(message)) & 1) === 1;
+  }
+
+  /**
+   * What may be left in flight if the step loses messages. Even on reliable links, a crash loses what the
+   * actor has saved but not yet sent: any of its messages, or on a FIFO link its last ones. "Many" copies
+   * may shrink to any number up to `threshold`.
+   */
+  afterLoss(inFlight: InFlight, { actor, result }: Step, threshold = 0): readonly InFlight[] {
+    if (this.isLossy || (result.event.kind !== 'crash' && result.event.kind !== 'stop')) return [];
+    let all: InFlight[] = [[]];
+    for (const group of new Set(inFlight.map((entry) => this.#groupOf(entry)))) {
+      const entries = inFlight.filter((entry) => this.#groupOf(entry) === group);
+      const first = entries[0] as number;
+      const copies = isMany(first) ? Array<number>(threshold + 1).fill(first - 1) : entries;
+      const isOwn = this.#steps.senderOf(messageIn(first)) === actor;
+      const parts = [entries, ...(isOwn ? copies.map((_, count) => copies.slice(0, count)) : [])];
+      all = all.flatMap((earlier) => parts.map((part) => [...earlier, ...part]));
+    }
+    // The first one has lost nothing.
+    return all.slice(1);
   }
 
   /** Removes the first copy of the message. "Many" remain many. */

@@ -108,11 +108,14 @@ export class Steps {
     return this.#actors[input];
   }
 
+  /** The index of the actor that has sent the message. */
+  senderOf(message: number): number {
+    return this.#symmetry.actors.indexOf(this.messageOf(message).event.from);
+  }
+
   /** Equal for messages with the same sender and receiver. */
   linkOf(message: number): number {
-    const { actors } = this.#symmetry;
-    this.#links[message] ??=
-      actors.indexOf(this.messageOf(message).event.from) * actors.length + this.actorOf(message);
+    this.#links[message] ??= this.senderOf(message) * this.#symmetry.actors.length + this.actorOf(message);
     return this.#links[message];
   }
 

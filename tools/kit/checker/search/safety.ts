@@ -96,7 +96,12 @@ export class SafetySearch {
     for (const input of graph.enabledIn(control)) {
       // The step must not be judged if its timer cannot fire yet.
       const step = graph.steps.of(control.locals[graph.steps.actorOf(input)] as number, input);
-      if (zones.after(zone, step) !== null) this.#take(state, graph.transition(control, input), inFlight);
+      if (zones.after(zone, step) === null) continue;
+      const move = graph.transition(control, input);
+      this.#take(state, move, inFlight);
+      // On unordered links, the state with all messages subsumes the others.
+      for (const survivors of links.isFifo ? links.afterLoss(inFlight, step) : [])
+        this.#take(state, { ...move, survivors }, survivors);
     }
     for (const input of links.arrivals(inFlight)) {
       const rest = links.without(inFlight, input);

@@ -22,8 +22,9 @@ import type { SystemViolation } from './violation.ts';
 
 export interface SystemExploration {
   /**
-   * 'safe' is exhaustive within the bounds. 'sampled' means that values were invented, or that code was not
-   * run. 'open' means that the search did not finish, or that the system is incomplete.
+   * 'safe' is exhaustive within the bounds. 'sampled' means that values were invented, that code was not
+   * run, or that a bound has cut off a `leadsTo`. 'open' means that the search did not finish, or that the
+   * system is incomplete.
    */
   readonly verdict: 'safe' | 'sampled' | 'unsafe' | 'open';
   readonly violation: SystemViolation | null;

@@ -8,7 +8,7 @@ import { sourceOfKey, sourceOfValue } from './plain-data.ts';
 import { isExhaustive, type SearchResult } from './search/search-system.ts';
 import type { System } from './system.ts';
 
-/** Empty if every input was tried and all code was run. `second` is the search of the other values. */
+/** Empty if no input, code or wait was left out. `second` is the search of the other values. */
 export function gapsOf(
   given: System,
   first: SearchResult,
@@ -18,7 +18,10 @@ export function gapsOf(
   const all = [
     ...ofInputs,
     ...(ofInputs.length === 0 && second !== null ? gapsInUndefined(given, second) : []),
-    ...[first, ...(second === null ? [] : [second])].flatMap(gapsInCode),
+    ...[first, ...(second === null ? [] : [second])].flatMap((found) => [
+      ...gapsInLiveness(found),
+      ...gapsInCode(found),
+    ]),
   ];
   return [...new Map(all.map((gap) => [gap.problem, gap])).values()];
 }
@@ -58,6 +61,22 @@ function gapsInUndefined(given: System, second: SearchResult): readonly OpenReas
       fix: "Declare their values, in which `undefined` means absent: values: { ACTOR: { 'EVENT.FIELD': […] } }",
     },
   ];
+}
+
+function gapsInLiveness({ model: { links }, obligations }: SearchResult): readonly OpenReason[] {
+  const [bound, fix] = links.hasOverflowed
+    ? [
+        'network.capacity',
+        'Raise it. If retries fill any link, let the chart limit them, or accept any order of messages.',
+      ]
+    : [
+        '`until`',
+        'Remove it, and cap the counter in the chart, as in Math.min(context.retries + 1, 3). Only if ' +
+          'reaching the bound is itself progress, add it to the second condition with ||.',
+      ];
+  return obligations
+    .filter(({ isCutOff }) => isCutOff)
+    .map(({ title }) => ({ problem: `${bound} cuts off runs that may wait forever: ${title}.`, fix }));
 }
 
 /** Code that no step reaches does not count, because XState would not run it either. */

@@ -84,9 +84,8 @@ const clockBound = ({ clocks }: System) =>
     : 'All actors start at the same time. Timers fire on time, on clocks that drift by at most ' +
       `${Number((100 * clocks.drift).toPrecision(6))} %.`;
 
-function livenessBounds({ model: { graph, links }, obligations }: SearchResult): readonly string[] {
+function livenessBounds({ model: { graph }, obligations }: SearchResult): readonly string[] {
   if (obligations.length === 0) return [];
-  const isCutOff = graph.hasEnded || links.hasOverflowed;
   return [
     '`leadsTo` assumes that faults stop, and that messages, timers and promises do not wait forever.',
     ...obligations
@@ -96,7 +95,6 @@ function livenessBounds({ model: { graph, links }, obligations }: SearchResult):
           `Messages and promises are assumed to be faster than timers eventually, so that ${title}. ` +
           "To let timeouts win forever, add synchrony: 'none'",
       ),
-    ...(isCutOff ? ['`leadsTo` says nothing about a run that leaves these bounds while it waits.'] : []),
     ...obligations
       .filter(({ cancelledBy }) => cancelledBy.size > 0)
       .map(({ title, cancelledBy }) => {

@@ -51,7 +51,7 @@ describe('a lock with leases', () => {
     const found = exploreSystem(given, limits);
 
     expect(steadily(textOfExploration(given, found))).toMatchInlineSnapshot(`
-      "UNSAFE. A liveness property is violated: a waiting client gets the lock.
+      "UNSAFE. A liveness property is violated: the lock is granted while a client waits.
 
          step  server  ann     bob
             1  │       ◆       │  Wanted  ⇒ waiting

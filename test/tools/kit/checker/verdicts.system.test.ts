@@ -8,10 +8,10 @@ import { textOfExploration } from '../../../../tools/kit/checker/report.ts';
 import type { System } from '../../../../tools/kit/checker/system.ts';
 
 /** Explores a system without external events, unless it lists some. */
-function check(definition: System) {
+function check(definition: System, maxStates = 20_000) {
   const none = Object.fromEntries(Object.keys(definition.actors).map((name) => [name, []]));
   const given = system({ ...definition, outside: { ...none, ...definition.outside } });
-  const found = exploreSystem(given, { maxStates: 20_000 });
+  const found = exploreSystem(given, { maxStates });
   return { ...found, text: textOfExploration(given, found) };
 }
 
@@ -153,10 +153,10 @@ describe('crashes', () => {
   });
 
   describe.each(['any', 'fifo'] as const)('on reliable links with the order %s', (order) => {
-    /** The receiver does not wait for the message after its own crash. */
     const stored =
       (first: object) =>
       ({ input }: { input: object }) => ({ ...first, ...input });
+    /** It counts its starts, so that the property can ignore what its own crash loses. */
     const receiver = machine({
       context: stored({ starts: 0, count: 0 }),
       entry: assign({ starts: ({ context }) => context.starts + 1 }),
@@ -313,6 +313,62 @@ describe('fairness', () => {
 
       expect(check({ ...served, actors, network: { loss: 0 } }).verdict).toBe('unsafe');
     });
+  });
+
+  describe('with a shop that ignores a repeated request', () => {
+    const customerWith = (entry: object) =>
+      machine({
+        context: { count: 0 },
+        initial: 'paying',
+        states: {
+          paying: {
+            entry: [entry, send('First')],
+            after: { 1000: { target: 'paying', reenter: true } },
+            on: { Reply: 'served' },
+          },
+          served: {},
+        },
+      });
+    const receiver = machine({
+      initial: 'open',
+      states: { open: { on: { First: { target: 'paid', actions: send('Reply', 'sender') } } }, paid: {} },
+    });
+    const served = eventually(({ sender }) => sender?.value === 'served');
+    const counting = { actors: { sender: customerWith(increment), receiver }, ...served };
+
+    it('is not safe if `until` cuts off the retries', () => {
+      const { verdict, text } = check({ ...counting, until: ({ sender }) => sender?.context.count > 3 });
+
+      expect(verdict).toBe('sampled');
+      expect(text).toMatch(/`until` cuts off runs that may wait forever: it gets there.*\n.*Math\.min/);
+    });
+
+    it('advises a cap instead of `until`, with which it finds the deadlock', () => {
+      const capped = customerWith(assign({ count: ({ context }) => Math.min(context.count + 1, 3) }));
+
+      expect(check(counting, 100).openReasons[0]?.fix).toMatch(/^Cap it at 3 in the chart/);
+      expect(check({ actors: { sender: capped, receiver }, ...served }).verdict).toBe('unsafe');
+    });
+  });
+
+  it('is not safe if the capacity of a link cuts off a wait', () => {
+    const sender = machine({
+      initial: 'idle',
+      states: {
+        idle: { on: { Small: 'small', Large: 'large' } },
+        small: { entry: send('First') },
+        large: { entry: [send('Second'), send('First')] },
+      },
+    });
+    const withCapacity = (capacity: number) =>
+      check({
+        actors: { sender, receiver: ordered },
+        outside: { sender: [{ type: 'Small' }, { type: 'Large' }] },
+        network: { order: 'fifo', loss: 0, capacity },
+        leadsTo: { heard: [(now) => now.sender?.value !== 'idle', (now) => now.receiver?.value === 'half'] },
+      }).verdict;
+
+    expect([withCapacity(1), withCapacity(2)]).toEqual(['sampled', 'unsafe']);
   });
 
   it('gives no verdict if every run reaches `until` first', () => {

@@ -153,7 +153,7 @@ export class LassoSearch {
     const { step, label, target: node } = move;
     const isPending =
       obligation.suspects.has(node) &&
-      (obligation.becomesPending(node) || (source.isPending && obligation.staysPending(move)));
+      (obligation.becomesPending(node) || (source.isPending && obligation.staysPending(source.node, step)));
     if (!isPending && !this.#startsOver) return;
     const zone = model.zones.after(source.zone, step);
     const all = zone === null ? null : model.links.with(rest, step.sent);

@@ -16,6 +16,11 @@ export class Obligation {
   readonly isTriggered: boolean;
   /** True if the second condition holds in some state, together with the first or after it. */
   readonly isEverMet: boolean;
+  /**
+   * True if a run may leave the bounds while the property is pending, or if it can become pending only beyond
+   * them. An endless wait may be just what lies there, as when a counter of retries reaches `until`.
+   */
+  readonly isCutOff: boolean;
   /** True if a violation may begin within a step, where the search for a cycle does not start. */
   readonly mayFailMidStep: boolean;
   /** The indexes of the actors whose restart has cancelled the pending property. */
@@ -49,7 +54,7 @@ export class Obligation {
     for (const node of pending) {
       for (const edge of node.edges) {
         isEverMet ||= met.has(edge.target);
-        if (!this.staysPending(edge)) continue;
+        if (!this.staysPending(node, edge.step)) continue;
         pending.add(edge.target);
         if (sources.get(edge.target)?.push(node) === undefined) sources.set(edge.target, [node]);
       }
@@ -59,9 +64,18 @@ export class Obligation {
     for (const node of suspects) for (const source of sources.get(node) ?? []) suspects.add(source);
     this.isTriggered = triggered.length > 0;
     this.isEverMet = isEverMet;
+    this.isCutOff = [...graph.values()].some(
+      (node) => node.exits.size > 0 && (!this.isTriggered || this.#leavesBounds(node, pending)),
+    );
     this.mayFailMidStep = [...midStep].some((node) => suspects.has(node) && !this.becomesPending(node));
     this.suspects = suspects;
     this.synchrony = new Synchrony(controls, suspects);
+  }
+
+  /** A wait that begins where `until` holds does not count: like all later ones, it lies beyond the bound. */
+  #leavesBounds(node: ControlNode, pending: ReadonlySet<ControlNode>): boolean {
+    if (pending.has(node)) return [...node.exits].some((step) => this.staysPending(node, step));
+    return node.edges.some(({ step, target }) => node.exits.has(step) && this.becomesPending(target));
   }
 
   /** The states that follow a step within which the property has become pending. */
@@ -92,13 +106,14 @@ export class Obligation {
    * request. So a restart cancels a property that reads only that actor, unless the first condition holds
    * afterward, or the second reads its disk. Any other actor that it reads may still be waiting.
    */
-  staysPending({ step, target }: ControlEdge): boolean {
+  staysPending({ control }: ControlNode, step: Step): boolean {
     const { trigger, goal } = this.#property;
-    if (goal.in(target.control.locals)) return false;
+    const locals = control.locals.with(step.actor, step.after);
+    if (goal.in(locals)) return false;
     const isRestart = step.result.event.kind === 'crash';
     const isOwn = ({ read }: LeadsTo['goal']) => read.size === 1 && read.has(step.actor);
     if (!isRestart || this.#remembers[step.actor] || !isOwn(trigger) || !isOwn(goal)) return true;
-    if (trigger.in(target.control.locals)) return true;
+    if (trigger.in(locals)) return true;
     this.cancelledBy.add(step.actor);
     return false;
   }

@@ -120,10 +120,10 @@ export class SafetySearch {
     const zone = zones.after(source.zone, step) as Zone;
     // The most frequent case: the step has no effect, so the source subsumes its result.
     const isIdle = control === source.control && zone === source.zone && step.sent.length === 0;
-    if (control === null || (isIdle && (!links.isFifo || rest === source.inFlight))) return;
-    const all = links.with(rest, step.sent);
-    if (all === null) return;
-    this.#reach({ control, inFlight: this.#dead?.withoutDead(control, all) ?? all, zone }, source, move);
+    if (isIdle && (!links.isFifo || rest === source.inFlight)) return;
+    const all = control === null ? null : links.with(rest, step.sent);
+    if (control === null || all === null) source.control.exits.add(move.input);
+    else this.#reach({ control, inFlight: this.#dead?.withoutDead(control, all) ?? all, zone }, source, move);
   }
 
   #reach(found: State, parent: Reached | null, move: Move | null): void {

@@ -49,30 +49,33 @@ export function isExhaustive({ model, waiting, undecided }: SearchResult): boole
   return waiting === 0 && undecided.length === 0 && !isCutOff;
 }
 
+/** True if a more general or a more precise search cannot improve on the result. */
+const isFinal = (found: SearchResult) =>
+  found.counterexample !== null ||
+  (isExhaustive(found) && !found.obligations.some(({ isCutOff }) => isCutOff));
+
 export function searchSystem(given: System, behaviour: Behaviour, limits: SearchLimits): SearchResult {
   const found = searchWithTimers(given, behaviour, limits);
-  if (found.counterexample !== null || isExhaustive(found) || !found.model.links.isFifo) return found;
+  if (isFinal(found) || !found.model.links.isFifo) return found;
   // Retries make FIFO queues infinite. What holds for any order of messages holds for FIFO links, too.
   const unordered = { ...given, network: { ...given.network, order: 'any' } } as const;
   const general = searchWithTimers(unordered, behaviour, limits);
-  return general.counterexample === null && isExhaustive(general) ? general : found;
+  return general.counterexample === null && isFinal(general) ? general : found;
 }
 
 /** Zones multiply the states, so timers that fire in any order are tried first. That usually suffices. */
 function searchWithTimers(given: System, behaviour: Behaviour, limits: SearchLimits): SearchResult {
   const searchWith = (timing: Timing, symmetry: Symmetry) =>
     search(modelOf(new ControlGraph(given, behaviour, symmetry), timing), limits);
-  if (given.clocks === undefined) {
-    const found = withSymmetry(given, (symmetry) => searchWith('unordered', symmetry));
-    if (found !== 'timers' && (found.counterexample !== null || isExhaustive(found))) return found;
-    // The order of two timers may be what keeps the state space finite.
-    if (
-      found !== 'timers' &&
-      found.model.graph.steps.list.every(({ result }) => result.after.timers.length < 2)
-    )
-      return found;
-  }
-  return searchWith(given.clocks ?? 'perActor', noSymmetry(given)) as SearchResult;
+  const exactly = () => searchWith(given.clocks ?? 'perActor', noSymmetry(given)) as SearchResult;
+  if (given.clocks !== undefined) return exactly();
+  const found = withSymmetry(given, (symmetry) => searchWith('unordered', symmetry));
+  if (found === 'timers') return exactly();
+  // The order of two timers may be what keeps the state space finite, or a run within its bounds.
+  const hasTwoTimers = found.model.graph.steps.list.some(({ result }) => result.after.timers.length > 1);
+  if (isFinal(found) || !hasTwoTimers) return found;
+  const exact = exactly();
+  return isFinal(exact) || !isExhaustive(found) ? exact : found;
 }
 
 function modelOf(graph: ControlGraph, timing: Timing): Model {

@@ -17,6 +17,8 @@ export interface ControlEdge extends Move, Edge<ControlNode> {
 export interface ControlNode {
   readonly control: Control;
   readonly edges: ControlEdge[];
+  /** The steps from here that have left the bounds. */
+  readonly exits: Set<Step>;
   /** The running timers, the pending promises and the pending restarts. */
   readonly tasks: readonly Task[];
 }
@@ -31,20 +33,29 @@ export function unfold(graph: ControlGraph, maxNodes: number): UnfoldedGraph | n
   const labels = cached((step: Step) => labelOf(graph, step));
   const faults = cached((step: Step) => ({ ...labels(step), isFault: true }));
   const nodeOf = (control: Control) =>
-    getOrInsert(nodes, control, () => ({ control, edges: [], tasks: control.locals.flatMap(tasks) }));
+    getOrInsert(nodes, control, () => ({
+      control,
+      edges: [],
+      exits: new Set<Step>(),
+      tasks: control.locals.flatMap(tasks),
+    }));
+  const addEdges = (control: Control, permutation: number, renamed: (control: Control) => ControlNode) => {
+    const { edges, exits, control: source } = renamed(control);
+    for (const { kind, input: original, target } of control.transitions.values()) {
+      const input = steps.inputs.renamed(original, permutation);
+      const step = steps.of(source.locals[steps.actorOf(input)] as number, input);
+      if (control.exits.has(original)) exits.add(step);
+      if (target === null || edges.some((edge) => edge.input === input && edge.kind === kind)) continue;
+      const label = kind === 'duplicate' ? faults(step) : labels(step);
+      edges.push({ kind, input, step, label, target: renamed(target) });
+    }
+  };
   const { controls } = graph;
   for (const permutation of symmetry.permutations.keys()) {
     const renamed = cached((control: Control) => nodeOf(graph.renamed(control, permutation)));
     for (const control of controls) {
       if (nodes.size > maxNodes) return null;
-      const { edges, control: source } = renamed(control);
-      for (const { kind, input: original, target } of control.transitions.values()) {
-        const input = steps.inputs.renamed(original, permutation);
-        if (target === null || edges.some((edge) => edge.input === input && edge.kind === kind)) continue;
-        const step = steps.of(source.locals[steps.actorOf(input)] as number, input);
-        const label = kind === 'duplicate' ? faults(step) : labels(step);
-        edges.push({ kind, input, step, label, target: renamed(target) });
-      }
+      addEdges(control, permutation, renamed);
     }
   }
   return nodes;

@@ -358,8 +358,8 @@ export class ActorEvents {
   }
 
   /**
-   * An unhandled failure of a child stops its parent, which is a violation. So a child fails only where that
-   * is handled, or if the system declares its errors.
+   * A promise or an observable may fail even if nothing handles that. The failure then stops the actor, which is
+   * a violation. A callback fails only where that is handled, or if the system declares its errors.
    */
   #outcomesOf(child: ChildState, parent: Parent): readonly TreeEvent[] {
     const { id: actorId, kind, src } = child;
@@ -375,21 +375,21 @@ export class ActorEvents {
       }));
     };
     const declared = this.#given.values?.[this.#actor] ?? {};
-    const mayFail =
-      catches(parent, child) ||
-      this.#isListed(failed) ||
-      [name, actorId].some((key) => `${key}.error` in declared);
+    const keys = [name, actorId].map((key) => `${key}.error`);
+    const isExpected =
+      catches(parent, child) || this.#isListed(failed) || keys.some((key) => key in declared);
     const isRead = child.syncSnapshot || this.analysis.readsSnapshots;
-    if (kind === 'promise' && !mayFail)
-      this.#assumptions.add(
-        `${this.#actor}: the promise ${name} has no \`onError\`, and is assumed never to reject. ` +
-          `If it can, add values: { ${this.#key}: { '${name}.error': [new Error('failed')] } }`,
-      );
+    const failures = (): readonly TreeEvent[] => {
+      if (keys.some((key) => this.#isExcluded(key))) return [];
+      if (isExpected) return outcomes(failed, 'error');
+      const error = `the ${kind} ${name} has failed, and has no \`onError\`.`;
+      return kind === 'callback' ? [] : [{ type: failed, error, actorId, $unhandled: `${name}.error` }];
+    };
     return [
       ...(kind === 'promise' ? outcomes(done, 'output') : []),
       ...(kind === 'observable' ? [{ type: done, actorId, $mayNotOccur: true as const }] : []),
       ...(kind === 'observable' && isRead ? outcomes(`xstate.snapshot.${actorId}`, 'value') : []),
-      ...(mayFail ? outcomes(failed, 'error') : []),
+      ...failures(),
     ];
   }
 

@@ -20,6 +20,8 @@ export type TreeEvent = EventObject & {
   readonly value?: unknown;
   /** Marks the completion of an observable, which even a fair run need not have. */
   readonly $mayNotOccur?: true;
+  /** Marks a failure that no `onError` handles, with the key by which `excluded` can rule it out. */
+  readonly $unhandled?: string;
 };
 
 /** For each machine that is offered values of a guessed shape, how to declare them. */

@@ -133,7 +133,7 @@ function searchExtremes(given: System, { distinct }: SearchResult, limits: Limit
 /** The distinct steps of actors that a search of this many states finds. The properties are ignored. */
 export function exploredSteps(given: System, maxStates: number): readonly SystemStep[] {
   const { leadsTo: _, never: __, agree: ___, clocks: ____, ...rest } = given;
-  const behaviour = new SystemBehaviour(given, { restartsAtOnce: true });
+  const behaviour = new SystemBehaviour(given, { restartsAtOnce: true, omitsUnhandled: true });
   const { model } = searchSystem(rest, behaviour, { maxStates, keepsDeadMessages: true });
   return model.graph.steps.list.map(({ result }) => result);
 }

@@ -8,9 +8,10 @@ import { drawRun, textOfActor, textOfEvent } from './draw-run.ts';
 import { editedLines, editedPartsOf } from './edited-parts.ts';
 import type { SystemExploration } from './explore-system.ts';
 import type { OpenReason } from './input-bounds.ts';
+import { sourceOfKey, sourceOfValue } from './plain-data.ts';
 import type { RunStep } from './run-step.ts';
 import type { SystemSimulation } from './simulate-system.ts';
-import { fileOf, type System } from './system.ts';
+import { fileOf, hasProperties, type System } from './system.ts';
 import { nameOfTransition } from './transition-name.ts';
 import { type Ending, type SystemViolation, sentenceOf } from './violation.ts';
 
@@ -52,7 +53,14 @@ function textOfViolation(given: System, run: readonly RunStep[], violation: Syst
     ...(violation.isMidStep ? [midStep] : []),
     '',
     ...(ending === null ? textOfTransitions(given, run) : textOfEnding(ending)),
+    ...textOfUnhandled(run.at(-1)),
   ].join('\n');
+}
+
+function textOfUnhandled(step: RunStep | undefined): readonly string[] {
+  if (step?.event.kind !== 'outside' || !('$unhandled' in step.event.event)) return [];
+  const excluded = `excluded: { ${sourceOfKey(step.actor)}: [${sourceOfValue(step.event.event.$unhandled)}] }`;
+  return [`Fix: Add \`onError\`. Or, if it never fails, add ${excluded}`, ''];
 }
 
 function textOfTransitions(given: System, run: readonly RunStep[]): readonly string[] {
@@ -125,17 +133,16 @@ function textOfNoViolation(given: System, found: SystemExploration): string {
   ].join('\n');
 }
 
-function headlinesOf({ never, agree, leadsTo }: System, verdict: SystemExploration['verdict']): string[] {
+function headlinesOf(given: System, verdict: SystemExploration['verdict']): string[] {
   if (verdict === 'open') return ['OPEN. No violation was found, but there is no verdict.'];
-  const hasProperties = Object.keys({ ...never, ...agree, ...leadsTo }).length > 0;
-  const unchecked = hasProperties
+  const unchecked = hasProperties(given)
     ? []
     : [
         'NOTHING WAS CHECKED, except that no actor throws an error.',
         '  Fix: Add `never`, `agree` or `leadsTo`.',
       ];
   if (verdict === 'sampled') return ['NO VIOLATION FOUND in a sample', ...unchecked];
-  return hasProperties
+  return hasProperties(given)
     ? ['SAFE. Every interleaving of messages, timers and crashes within these bounds was checked.']
     : unchecked;
 }

@@ -22,7 +22,9 @@ export function statedBounds(given: System, found: SearchResult, inputs: InputBo
       (actor) => `${actor}: the external events are those in \`outside\`.`,
     ),
     ...Object.entries(given.excluded ?? {}).flatMap(([actor, types = []]) =>
-      types.map((type) => `${actor}: ${type} never comes from outside.`),
+      types.map(
+        (type) => `${actor}: ${type} never ${type.endsWith('.error') ? 'occurs' : 'comes from outside'}.`,
+      ),
     ),
     ...declared,
     ...[...graph.properties.forgotten].map(

@@ -33,6 +33,8 @@ export interface Behaviour {
 export interface BehaviourOptions extends Pick<Behaviour, 'missingFields'> {
   /** True makes a crash and its restart one step, even with `clocks`. */
   readonly restartsAtOnce?: boolean;
+  /** True leaves out the failures that no `onError` handles, at which a search would end. */
+  readonly omitsUnhandled?: boolean;
   /** True offers extreme values instead of the usual invented ones. */
   readonly isExtreme?: boolean;
 }
@@ -81,11 +83,13 @@ export class SystemBehaviour implements Behaviour {
     if (local.status === 'stopped') return [];
     if (local.restart !== undefined) return [{ kind: 'start' }];
     const { crashes = 0, staysDown = [] } = this.#given;
-    const { isExtreme } = this.#options;
+    const { isExtreme, omitsUnhandled } = this.#options;
     const external = local.status === 'active' ? externalEventsIn(this.#given, local, isExtreme) : [];
     return [
       ...local.timers.map(({ id }) => ({ kind: 'timer', id }) as const),
-      ...external.map((event) => ({ kind: 'outside', event }) as const),
+      ...external
+        .filter((event) => !(omitsUnhandled && '$unhandled' in event))
+        .map((event) => ({ kind: 'outside', event }) as const),
       ...(crashes > 0 ? [{ kind: 'crash' } as const] : []),
       ...(staysDown.includes(local.actor) ? [{ kind: 'stop' } as const] : []),
     ];

@@ -53,7 +53,10 @@ export interface System<All extends Actors = Actors> {
   readonly synchrony?: 'eventual' | 'none';
   /** External events, replacing those that are derived from the actor's event types. */
   readonly outside?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>[] };
-  /** The types of the external events that are assumed never to occur, at an actor or at its children. */
+  /**
+   * The types of the external events that are assumed never to occur, at an actor or at its children.
+   * 'charge.error' states that the promise `charge` never rejects.
+   */
   readonly excluded?: {
     readonly [Name in keyof All]?: readonly (EventFromLogic<All[Name]>['type'] | (string & {}))[];
   };
@@ -80,6 +83,9 @@ export const fileKey = Symbol.for('raftchart.file');
 
 /** The file that defines the system, from which the charts' sources are found. Null if unknown. */
 export const fileOf = (given: System): string | null => Reflect.get(given, fileKey) ?? null;
+
+export const hasProperties = ({ never, agree, leadsTo }: System): boolean =>
+  Object.keys({ ...never, ...agree, ...leadsTo }).length > 0;
 
 /** True if a `never` condition takes the snapshots from before the step. */
 export const comparesSteps = ({ never = {} }: System): boolean =>

@@ -13,22 +13,20 @@ import {
   report,
   type SearchOptions,
   simulate,
-  strictHelp,
+  withSearchOptions,
 } from './report-findings.ts';
 
 export function exploreCommand(end: (exitCode: number) => void): Command {
-  return new Command('explore')
+  return withSearchOptions(new Command('explore'), 10_000_000)
     .description(
       'Model-check every interleaving of messages, timers and crashes, without updating generated/. ' +
         exitCodesHelp,
     )
-    .option('--states <count>', 'maximum number of states to explore', positiveInteger, 10_000_000)
-    .option('--strict', strictHelp)
     .action(async (options: SearchOptions) => {
       const given = await loadSystem(process.cwd());
       const found = explore(given, options.states);
       report(given, found);
-      end(exitCodeOf(found, options));
+      end(exitCodeOf(given, found, options));
     });
 }
 

@@ -38,18 +38,29 @@ export async function runProjectCommand({
     if (hasOwnRaft && isRaftCommand(name)) return await runRaftTool(project, name, rest);
     if (hasOwnRaft && name === 'start') return await startOwnRaft(project, rest);
     if (name !== 'new' && !hasOwnRaft) {
-      rejectOldXState(project, name);
+      rejectOtherXState(project, name);
       await addProjectCommands(program, end);
     }
     await program.parseAsync(words, { from: 'user' });
     return exitCode;
   } catch (thrown) {
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : EXIT_USAGE;
-    if (!isUserError(thrown)) throw thrown;
-    say(thrown.message);
+    if (isStackOverflow(thrown)) say(`Cannot ${name}: ${tooDeep}`);
+    else if (isUserError(thrown)) say(thrown.message);
+    else throw thrown;
     return EXIT_FAILED;
   }
 }
+
+const tooDeep =
+  'the stack has overflowed, because a chart or a value is nested too deeply, or a function calls itself ' +
+  'without end.\n  Fix: Check a smaller instance, or store a list as an array instead of nested objects.';
+
+/** Also if it is only the cause: the advice for other errors of loading would mislead. */
+const isStackOverflow = (thrown: unknown): boolean =>
+  thrown instanceof Error &&
+  (thrown.message === 'Maximum call stack size exceeded' ||
+    (thrown instanceof CommandLineError && isStackOverflow(thrown.cause)));
 
 /** Imported lazily, because XState and TypeScript take a second to load. */
 async function addProjectCommands(program: Command, end: (exitCode: number) => void): Promise<void> {
@@ -63,8 +74,8 @@ async function addProjectCommands(program: Command, end: (exitCode: number) => v
   for (const command of make) program.addCommand(command(end).exitOverride());
 }
 
-/** Must precede the import of the commands, which fails with XState 4. */
-function rejectOldXState(project: string, command: string): void {
+/** Must precede the import of the commands, which fails with another major version of XState. */
+function rejectOtherXState(project: string, command: string): void {
   // Without the `actionExecutor` of 5.19, the model checker would run custom actions. The inspector imports
   // the `getInitialMicrosteps` of 5.27.
   const oldest = command === 'inspect' ? '5.27.0' : '5.19.0';
@@ -75,9 +86,11 @@ function rejectOldXState(project: string, command: string): void {
     // Only some commands need XState in this folder, and they say so.
     return;
   }
-  if (version.localeCompare(oldest, 'en', { numeric: true }) >= 0) return;
+  const isTooNew = Number.parseInt(version, 10) > 5;
+  if (!isTooNew && version.localeCompare(oldest, 'en', { numeric: true }) >= 0) return;
   throw new CommandLineError(
-    `Cannot ${command}: it needs XState ${oldest} or later, and this project has ${version}. Upgrade it: npm install xstate@5`,
+    `Cannot ${command}: it needs XState ${isTooNew ? '5' : `${oldest} or later`}, and this project has ${version}. ` +
+      `${isTooNew ? 'Install it' : 'Upgrade it'}: npm install xstate@5`,
   );
 }
 

@@ -286,6 +286,7 @@ it('a run names events and children as the chart does, and shows values that pri
   const given = system({
     actors: { labelled },
     outside: { labelled: [] },
+    excluded: { labelled: ['load.error'] },
     never: { fired: (now) => now.labelled.context.note === '' },
   });
 

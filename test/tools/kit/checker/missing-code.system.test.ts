@@ -67,9 +67,12 @@ it('the result of an empty promise counts as invented, but only if the chart rea
     ],
   });
   const values = { reading: { 'load.output': [3, 4] } };
+  const excluded = { reading: ['load.error', 'save.error'] };
 
-  expect(verdictOf(system({ actors: { reading }, never }))).toMatch(/^NO VIOLATION.*load.output took only/s);
-  expect(verdictOf(system({ actors: { reading }, values, never }))).toMatch(/^SAFE/);
+  expect(verdictOf(system({ actors: { reading }, excluded, never }))).toMatch(
+    /^NO VIOLATION.*load.output took only/s,
+  );
+  expect(verdictOf(system({ actors: { reading }, excluded, values, never }))).toMatch(/^SAFE/);
 });
 
 it('so does one that a named guard reads', () => {
@@ -78,13 +81,22 @@ it('so does one that a named guard reads', () => {
     { invoke: { id: 'load', src: fromPromise(async () => {}), onDone: { guard: 'isLarge' } } },
     { guards: checks },
   );
+  const excluded = { named: ['load.error'] };
 
-  expect(verdictOf(system({ actors: { named }, never }))).toMatch(/^NO VIOLATION.*load.output took only/s);
+  expect(verdictOf(system({ actors: { named }, excluded, never }))).toMatch(
+    /^NO VIOLATION.*load.output took only/s,
+  );
 });
 
 it.each([
-  ['an eventless transition', () => system({ actors: { deciding }, never })],
-  ['the input of the next child', () => system({ actors: { passing }, never })],
+  [
+    'an eventless transition',
+    () => system({ actors: { deciding }, excluded: { deciding: ['load.error'] }, never }),
+  ],
+  [
+    'the input of the next child',
+    () => system({ actors: { passing }, excluded: { passing: ['load.error'] }, never }),
+  ],
 ])('so does one that %s reads', (_, define) => {
   expect(verdictOf(define())).toMatch(/^NO VIOLATION.*load.output took only/s);
 });

@@ -1,7 +1,7 @@
 /** XState's interpreter emits the expected events along each path. */
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { type AnyStateMachine, createActor, createMachine } from 'xstate';
+import { type AnyStateMachine, createActor, createMachine, fromPromise } from 'xstate';
 import { type Path, paths, system } from '../../../../tools/kit/checker/index.ts';
 import { commit } from './commit-system.ts';
 import { lock } from './lock-system.ts';
@@ -32,6 +32,19 @@ it('there is a path to each transition, and it is a shortest one', () => {
     ]
   `);
   expect(ofClient).toHaveLength(10);
+});
+
+it('a promise without `onError` does not end the search for paths', () => {
+  const loader = createMachine({
+    initial: 'loading',
+    states: {
+      loading: { invoke: { src: fromPromise(async () => {}), onDone: 'ready' } },
+      ready: { after: { 100: 'stale' } },
+      stale: {},
+    },
+  });
+
+  expect(paths(system({ actors: { loader } }), 'loader')).toHaveLength(2);
 });
 
 it('other timers keep running when one is restarted', () => {

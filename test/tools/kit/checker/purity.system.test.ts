@@ -17,10 +17,14 @@ it('no action, promise or callback runs, in a machine or in its child', () => {
   const inner = createMachine({ entry: effect, invoke: { src: fromCallback(effect) } });
   const effects = createMachine({
     entry: [effect, enqueueActions(({ enqueue }) => enqueue(effect))],
-    invoke: [{ src: inner }, { src: fromPromise(effect) }],
+    invoke: [{ src: inner }, { id: 'call', src: fromPromise(effect) }],
     on: { Go: { actions: effect } },
   });
-  const given = system({ actors: { effects }, never: { fails: (now) => now.effects.status === 'error' } });
+  const given = system({
+    actors: { effects },
+    excluded: { effects: ['call.error'] },
+    never: { fails: (now) => now.effects.status === 'error' },
+  });
 
   expect(verdictOf(given)).toMatch(/^NO VIOLATION/);
   expect(simulateSystem(given, { runs: 3, seed: 1 }).violation).toBeNull();

@@ -57,6 +57,7 @@ describe('invented values', () => {
 });
 
 describe('code that is not run', () => {
+  const failures = ['charge.error', 'prices.error'];
   const fail = () => {
     throw new Error('broken');
   };
@@ -75,7 +76,7 @@ describe('code that is not run', () => {
   it.each(['custom action mail', 'promise charge', 'callback socket', 'observable prices'])(
     'is named: the %s',
     (name) => {
-      const text = verdictOf(system({ actors: { busy }, never }));
+      const text = verdictOf(system({ actors: { busy }, excluded: { busy: failures }, never }));
 
       expect(text).toMatch(sample);
       expect(text).toContain(`busy: the ${name} was not run.\n    Fix: Check the chart without it: machine.`);
@@ -100,8 +101,9 @@ describe('code that is not run', () => {
       },
     });
     const values = { replaced: { 'charge.output': [true], 'prices.context': [true] } };
+    const excluded = { replaced: failures };
 
-    expect(verdictOf(system({ actors: { replaced }, values, never }))).toMatch(/^SAFE/);
+    expect(verdictOf(system({ actors: { replaced }, excluded, values, never }))).toMatch(/^SAFE/);
   });
 
   it('does not count if no step reaches it', () => {

@@ -278,7 +278,11 @@ it('a declared result of a child comes only from children, also from two with on
     },
   });
 
-  const given = system({ actors: { paying }, never: { twice: (now) => now.paying.context.paid > 1 } });
+  const given = system({
+    actors: { paying },
+    excluded: { paying: ['job.error'] },
+    never: { twice: (now) => now.paying.context.paid > 1 },
+  });
 
   expect(verdictOf(given)).toMatch(/^UNSAFE.*Pay.*Pay.*done of job.*done of job/s);
 });

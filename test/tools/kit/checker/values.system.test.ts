@@ -227,13 +227,24 @@ it('a result that is a literal is not tried as an empty string', () => {
   const text = verdictOf(
     system({
       actors: { named },
+      excluded: { named: ['load.error'] },
       never: { nameless: (now) => now.named.matches('ready') && now.named.context.name === '' },
     }),
   );
 
   expect(text).toMatch(/^NO VIOLATION/);
   expect(text).toContain('load.output.name');
-  expect(text).toContain('the promise load has no `onError`');
+});
+
+it('a promise without `onError` may reject, unless the system excludes that', () => {
+  const refunding = createMachine({ invoke: { id: 'refund', src: fromPromise(async () => {}) } });
+  const never = { nothing: () => false };
+  const given = system({ actors: { refunding }, never });
+
+  const stated = system({ actors: { refunding }, excluded: { refunding: ['refund.error'] }, never });
+
+  expect(verdictOf(given)).toMatch(/^UNSAFE.*no `onError`.*add excluded: { refunding: \['refund.error'\] }/s);
+  expect(verdictOf(stated)).toMatch(/^SAFE.*refunding: refund.error never occurs/s);
 });
 
 it('a promise without `onError` rejects if its errors are declared, which stops the actor', () => {

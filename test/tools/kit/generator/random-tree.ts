@@ -159,7 +159,7 @@ class TreeBuilder {
       const facts = [event.type, status, inner?.seen, system.get(invoked) !== undefined];
       const seen = hash(`${context.seen} ${facts}`);
       enqueue.assign({ seen, hops: hopsOf({ event }) });
-      enqueue(() => this.#outside.saw(`the parent of ${invoked} sees ${facts}`));
+      this.#outside.saw(`the parent of ${invoked} sees ${facts}`);
     });
   }
 
@@ -190,7 +190,9 @@ class TreeBuilder {
     );
     const toParent = send(({ self }) => (depth === 0 ? peer : self._parent));
     const all = [toInvoked, toInvoked, toParent, toParent, send(({ context }) => context.spawned)];
-    const action = this.#random.pick([...all, spawn, stop, report]);
+    const custom = ({ context, enqueue }: Any) =>
+      enqueue(() => this.#outside.effect(`${type} ${context.seen}`));
+    const action = this.#random.pick([...all, spawn, stop, report, custom]);
     return enqueueActions((given: Any) => hopsOf(given) < 3 && action(given));
   }
 }

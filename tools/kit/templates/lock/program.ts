@@ -14,8 +14,8 @@ const file = 'lock.json';
 const lock = createActor(server, {
   input: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {},
   /** Responses are held back until this resolves, so a crash cannot cause a token to be issued twice. */
-  save: async ({ token, written }) => {
-    await writeFile(`${file}.new`, JSON.stringify({ token, written }));
+  save: async (fields) => {
+    await writeFile(`${file}.new`, JSON.stringify(fields));
     await rename(`${file}.new`, file);
   },
 });

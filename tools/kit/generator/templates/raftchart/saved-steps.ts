@@ -5,10 +5,12 @@
 
 import type { AnyActorLogic, AnyActorRef, AnyActorScope, EventObject, Snapshot } from 'xstate';
 import { SETTLED } from './child-logic.ts';
+import type { Definition } from './plain-state.ts';
 
 /** The members of XState's `Actor` that its types hide. */
 export type LiveActor = AnyActorRef & {
   logic: AnyActorLogic;
+  readonly _actorScope: AnyActorScope;
   /** Every event reaches an actor through this, also one from another system of XState. */
   _send(event: EventObject): void;
   _stop(): void;
@@ -18,6 +20,8 @@ interface Step {
   /** Undefined if the step has not reached the root machine, so that there is nothing to save. */
   context?: object;
   hasThrown?: boolean;
+  /** True if an action of the step has stopped the actor. */
+  isLast?: boolean;
   readonly effects: { readonly run: () => void; readonly isCleanup: boolean }[];
 }
 
@@ -25,10 +29,12 @@ export class SavedSteps {
   readonly #save: (context: never) => unknown;
   readonly #stopActor: () => void;
   #current: Step | undefined;
+  /** The saved step whose effects are running. */
+  #releasing: Step | undefined;
   /** The number of steps whose effects have not all run, and the end of their queue. */
   #waiting = 0;
   #queue = Promise.resolve();
-  #hasFailed = false;
+  #isDiscarding = false;
 
   constructor(save: (context: never) => unknown, stopActor: () => void) {
     this.#save = save;
@@ -64,21 +70,30 @@ export class SavedSteps {
     this.run(({ effects }) => effects.push({ run, isCleanup }));
   }
 
-  async #release({ context, hasThrown = false, effects }: Step): Promise<void> {
+  /** The chart stops itself. Without `save`, it would not have taken the steps after that of the action. */
+  discardLaterSteps(): void {
+    if (this.#releasing !== undefined) this.#releasing.isLast = true;
+  }
+
+  async #release(step: Step): Promise<void> {
+    const { context, hasThrown = false, effects } = step;
     // A step that has thrown has ended halfway, so it is lost, as in a crash.
-    const isLost = () => hasThrown || this.#hasFailed;
+    const isLost = () => hasThrown || this.#isDiscarding;
     try {
       if (context !== undefined && !isLost()) await this.#save(context as never);
     } catch (error) {
-      this.#hasFailed = true;
+      this.#isDiscarding = true;
       this.#stopWith(error);
     }
+    this.#releasing = step;
     for (const { run, isCleanup } of effects)
       try {
         if (isCleanup || !isLost()) run();
       } catch (error) {
         this.#stopWith(error);
       }
+    this.#releasing = undefined;
+    this.#isDiscarding ||= step.isLast === true;
     this.#waiting -= 1;
   }
 
@@ -92,7 +107,51 @@ export class SavedSteps {
     const [send, on] = [actor._send.bind(actor), actor.on.bind(actor)];
     actor._send = (event) => this.run(() => send(event));
     actor.on = (type, listen) => on(type, (event) => this.hold(() => listen(event)));
+    const { _actorScope: scope } = actor;
+    const execute = scope.actionExecutor;
+    scope.actionExecutor = (action) => {
+      const { type, exec } = action;
+      // XState binds its own actions. The name alone would also admit a custom action called 'xstate.emit'.
+      if (!exec || (type.startsWith('xstate.') && exec.name.startsWith('bound '))) execute(action);
+      else execute({ ...action, exec: (info, params) => this.#holdAction(() => exec(info, params)) });
+    };
   }
+
+  /** An action that throws cannot undo its saved step. So the actor ends there, as in a crash. */
+  #holdAction(action: () => void): void {
+    this.hold(() => {
+      try {
+        action();
+      } catch (error) {
+        this.#isDiscarding = true;
+        throw error;
+      }
+    });
+  }
+}
+
+/**
+ * Lets `save` see only the `disk` fields. Any other field that came back after a restart, such as a flag for
+ * a request in progress, would make a state that the model checker has not seen.
+ */
+export function withDisk(
+  save: (context: never) => unknown,
+  disk: Definition['disk'],
+): (context: object) => unknown {
+  if (typeof disk === 'string') throw new Error(`Cannot create the actor with \`save\`: ${disk}`);
+  if (disk === undefined) return save as (context: object) => unknown;
+  const refuse = (field: string) => () => {
+    throw new Error(
+      `\`save\` reads '${field}'. Add it to \`disk\` in system.ts, and run: npx raftchart verify`,
+    );
+  };
+  return (context) => {
+    const saved = Object.fromEntries(Object.entries(context).filter(([field]) => disk.includes(field)));
+    // Otherwise a program that names such a field would store `undefined` over its data.
+    for (const field of Object.keys(context).filter((each) => !disk.includes(each)))
+      Object.defineProperty(saved, field, { get: refuse(field) });
+    return save(saved as never);
+  };
 }
 
 /** True for a machine, and for the logic of `fromTransition`. The model checker runs only these. */

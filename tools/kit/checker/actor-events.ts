@@ -358,8 +358,8 @@ export class ActorEvents {
   }
 
   /**
-   * A promise or an observable may fail even if nothing handles that. The failure then stops the actor, which is
-   * a violation. A callback fails only where that is handled, or if the system declares its errors.
+   * A promise or an observable may fail even if nothing handles that. The failure then stops the actor,
+   * which is a violation. A callback fails only where that is handled, or if the system declares its errors.
    */
   #outcomesOf(child: ChildState, parent: Parent): readonly TreeEvent[] {
     const { id: actorId, kind, src } = child;

@@ -59,7 +59,8 @@ function textOfViolation(given: System, run: readonly RunStep[], violation: Syst
 
 function textOfUnhandled(step: RunStep | undefined): readonly string[] {
   if (step?.event.kind !== 'outside' || !('$unhandled' in step.event.event)) return [];
-  const excluded = `excluded: { ${sourceOfKey(step.actor)}: [${sourceOfValue(step.event.event.$unhandled)}] }`;
+  const key = sourceOfValue(step.event.event.$unhandled);
+  const excluded = `excluded: { ${sourceOfKey(step.actor)}: [${key}] }`;
   return [`Fix: Add \`onError\`. Or, if it never fails, add ${excluded}`, ''];
 }
 

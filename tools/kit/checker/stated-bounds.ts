@@ -55,8 +55,9 @@ export function inventionsIn(
 function networkBounds({ network = {} }: System, { model: { links } }: SearchResult): readonly string[] {
   const { order, loss, capacity, duplicates = 0 } = network;
   const arrival = order === 'fifo' ? 'in the order of each link' : 'in any order';
+  const losses = loss === 0 ? 'and only a crash loses any' : 'or are lost';
   return [
-    `Messages arrive ${arrival}${loss === 0 ? ', and only a crash loses any' : ', or are lost'}. ${duplicateBound(duplicates)}`,
+    `Messages arrive ${arrival}, ${losses}. ${duplicateBound(duplicates)}`,
     ...(order === 'fifo' && duplicates > 0
       ? [
           "A duplicate directly follows its original. To let it arrive after later messages, use order: 'any'.",

@@ -89,8 +89,8 @@ function rejectOtherXState(project: string, command: string): void {
   const isTooNew = Number.parseInt(version, 10) > 5;
   if (!isTooNew && version.localeCompare(oldest, 'en', { numeric: true }) >= 0) return;
   throw new CommandLineError(
-    `Cannot ${command}: it needs XState ${isTooNew ? '5' : `${oldest} or later`}, and this project has ${version}. ` +
-      `${isTooNew ? 'Install it' : 'Upgrade it'}: npm install xstate@5`,
+    `Cannot ${command}: it needs XState ${isTooNew ? '5' : `${oldest} or later`}, and this project has ` +
+      `${version}. ${isTooNew ? 'Install it' : 'Upgrade it'}: npm install xstate@5`,
   );
 }
 

@@ -1,7 +1,6 @@
 /** The messages in flight, on links that are lossy or reliable, and unordered or FIFO. */
 
 import type { Network } from '../system.ts';
-import type { Control } from './control-graph.ts';
 import type { Step, Steps } from './numbered-steps.ts';
 
 /**
@@ -60,7 +59,7 @@ export class Links {
   }
 
   /** Even a reliable link does not deliver to an actor while it is down. */
-  mayLose({ recovering }: Control, message: number): boolean {
+  mayLose({ recovering }: { readonly recovering: number }, message: number): boolean {
     return this.isLossy || ((recovering >> this.#steps.actorOf(message)) & 1) === 1;
   }
 

@@ -22,8 +22,9 @@ import type { SystemViolation } from './violation.ts';
 
 export interface SystemExploration {
   /**
-   * 'safe' is exhaustive within the bounds. 'sampled' means that values were invented, or that code was not
-   * run. 'open' means that the search did not finish, or that the system is incomplete.
+   * 'safe' is exhaustive within the bounds. 'sampled' means that values were invented, that code was not
+   * run, or that a bound has cut off a `leadsTo`. 'open' means that the search did not finish, or that the
+   * system is incomplete.
    */
   readonly verdict: 'safe' | 'sampled' | 'unsafe' | 'open';
   readonly violation: SystemViolation | null;
@@ -132,7 +133,7 @@ function searchExtremes(given: System, { distinct }: SearchResult, limits: Limit
 /** The distinct steps of actors that a search of this many states finds. The properties are ignored. */
 export function exploredSteps(given: System, maxStates: number): readonly SystemStep[] {
   const { leadsTo: _, never: __, agree: ___, clocks: ____, ...rest } = given;
-  const behaviour = new SystemBehaviour(given, { restartsAtOnce: true });
+  const behaviour = new SystemBehaviour(given, { restartsAtOnce: true, omitsUnhandled: true });
   const { model } = searchSystem(rest, behaviour, { maxStates, keepsDeadMessages: true });
   return model.graph.steps.list.map(({ result }) => result);
 }

@@ -22,7 +22,9 @@ export function statedBounds(given: System, found: SearchResult, inputs: InputBo
       (actor) => `${actor}: the external events are those in \`outside\`.`,
     ),
     ...Object.entries(given.excluded ?? {}).flatMap(([actor, types = []]) =>
-      types.map((type) => `${actor}: ${type} never comes from outside.`),
+      types.map(
+        (type) => `${actor}: ${type} never ${type.endsWith('.error') ? 'occurs' : 'comes from outside'}.`,
+      ),
     ),
     ...declared,
     ...[...graph.properties.forgotten].map(
@@ -53,8 +55,9 @@ export function inventionsIn(
 function networkBounds({ network = {} }: System, { model: { links } }: SearchResult): readonly string[] {
   const { order, loss, capacity, duplicates = 0 } = network;
   const arrival = order === 'fifo' ? 'in the order of each link' : 'in any order';
+  const losses = loss === 0 ? 'and only a crash loses any' : 'or are lost';
   return [
-    `Messages arrive ${arrival}${loss === 0 ? ', and links lose none' : ', or are lost'}. ${duplicateBound(duplicates)}`,
+    `Messages arrive ${arrival}, ${losses}. ${duplicateBound(duplicates)}`,
     ...(order === 'fifo' && duplicates > 0
       ? [
           "A duplicate directly follows its original. To let it arrive after later messages, use order: 'any'.",
@@ -84,9 +87,8 @@ const clockBound = ({ clocks }: System) =>
     : 'All actors start at the same time. Timers fire on time, on clocks that drift by at most ' +
       `${Number((100 * clocks.drift).toPrecision(6))} %.`;
 
-function livenessBounds({ model: { graph, links }, obligations }: SearchResult): readonly string[] {
+function livenessBounds({ model: { graph }, obligations }: SearchResult): readonly string[] {
   if (obligations.length === 0) return [];
-  const isCutOff = graph.hasEnded || links.hasOverflowed;
   return [
     '`leadsTo` assumes that faults stop, and that messages, timers and promises do not wait forever.',
     ...obligations
@@ -96,7 +98,6 @@ function livenessBounds({ model: { graph, links }, obligations }: SearchResult):
           `Messages and promises are assumed to be faster than timers eventually, so that ${title}. ` +
           "To let timeouts win forever, add synchrony: 'none'",
       ),
-    ...(isCutOff ? ['`leadsTo` says nothing about a run that leaves these bounds while it waits.'] : []),
     ...obligations
       .filter(({ cancelledBy }) => cancelledBy.size > 0)
       .map(({ title, cancelledBy }) => {

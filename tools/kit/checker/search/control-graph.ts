@@ -9,6 +9,7 @@ import type { System } from '../system.ts';
 import type { Behaviour } from '../system-behaviour.ts';
 import type { SystemViolation } from '../violation.ts';
 import type { Symmetry } from './interchangeable-actors.ts';
+import type { InFlight } from './links.ts';
 import { type Step, Steps } from './numbered-steps.ts';
 import { type Judgement, Properties, undecided } from './properties.ts';
 
@@ -32,6 +33,8 @@ export interface Control extends ControlData {
   readonly number: number;
   /** The transitions that a search has taken from here. */
   readonly transitions: Map<number, Transition>;
+  /** The inputs whose step from here has left the bounds: `until`, or the capacity of a link. */
+  readonly exits: Set<number>;
   orbit: Orbit | null;
 }
 
@@ -48,6 +51,8 @@ export interface Move {
   readonly input: number;
   /** The resulting step, if it is known. A loss has none. */
   readonly step?: Step;
+  /** For a crash that loses messages of the actor, the messages that stay in flight. */
+  readonly survivors?: InFlight;
 }
 
 /** A violation in the run whose actors are renamed by the permutation. */
@@ -236,8 +241,8 @@ export class ControlGraph {
     if (known !== undefined) return known;
     const { locals, agreed, crashes, duplicates, recovering } = data;
     const number = this.#controls.size;
-    const transitions = new Map();
-    const control = { locals, agreed, crashes, duplicates, recovering, number, transitions, orbit: null };
+    const explored = { transitions: new Map(), exits: new Set<number>(), orbit: null };
+    const control = { locals, agreed, crashes, duplicates, recovering, number, ...explored };
     this.#controls.set(key, control);
     return control;
   }

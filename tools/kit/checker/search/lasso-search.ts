@@ -130,8 +130,15 @@ export class LassoSearch {
       const isConsumed = delivered !== null && edge.kind === 'step';
       for (const rest of isConsumed ? this.#without(source.inFlight, delivered) : [source.inFlight])
         this.#take(source, edge, rest);
+      for (const survivors of links.afterLoss(source.inFlight, edge.step, this.#options.threshold))
+        this.#take(source, { ...edge, survivors }, survivors);
     }
-    for (const input of this.#losesImplicitly ? [] : arrivals) {
+    if (!this.#losesImplicitly) this.#lose(source, arrivals);
+  }
+
+  #lose(source: LassoNode, arrivals: readonly number[]): void {
+    const { links } = this.#options.model;
+    for (const input of arrivals) {
       if (!links.mayLose(source.node.control, input)) continue;
       const move = { kind: 'loss', input } as const;
       for (const inFlight of this.#without(source.inFlight, input)) {
@@ -146,7 +153,7 @@ export class LassoSearch {
     const { step, label, target: node } = move;
     const isPending =
       obligation.suspects.has(node) &&
-      (obligation.becomesPending(node) || (source.isPending && obligation.staysPending(move)));
+      (obligation.becomesPending(node) || (source.isPending && obligation.staysPending(source.node, step)));
     if (!isPending && !this.#startsOver) return;
     const zone = model.zones.after(source.zone, step);
     const all = zone === null ? null : model.links.with(rest, step.sent);

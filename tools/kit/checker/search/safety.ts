@@ -96,7 +96,12 @@ export class SafetySearch {
     for (const input of graph.enabledIn(control)) {
       // The step must not be judged if its timer cannot fire yet.
       const step = graph.steps.of(control.locals[graph.steps.actorOf(input)] as number, input);
-      if (zones.after(zone, step) !== null) this.#take(state, graph.transition(control, input), inFlight);
+      if (zones.after(zone, step) === null) continue;
+      const move = graph.transition(control, input);
+      this.#take(state, move, inFlight);
+      // On unordered links, the state with all messages subsumes the others.
+      for (const survivors of links.isFifo ? links.afterLoss(inFlight, step) : [])
+        this.#take(state, { ...move, survivors }, survivors);
     }
     for (const input of links.arrivals(inFlight)) {
       const rest = links.without(inFlight, input);
@@ -115,10 +120,10 @@ export class SafetySearch {
     const zone = zones.after(source.zone, step) as Zone;
     // The most frequent case: the step has no effect, so the source subsumes its result.
     const isIdle = control === source.control && zone === source.zone && step.sent.length === 0;
-    if (control === null || (isIdle && (!links.isFifo || rest === source.inFlight))) return;
-    const all = links.with(rest, step.sent);
-    if (all === null) return;
-    this.#reach({ control, inFlight: this.#dead?.withoutDead(control, all) ?? all, zone }, source, move);
+    if (isIdle && (!links.isFifo || rest === source.inFlight)) return;
+    const all = control === null ? null : links.with(rest, step.sent);
+    if (control === null || all === null) source.control.exits.add(move.input);
+    else this.#reach({ control, inFlight: this.#dead?.withoutDead(control, all) ?? all, zone }, source, move);
   }
 
   #reach(found: State, parent: Reached | null, move: Move | null): void {

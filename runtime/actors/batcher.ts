@@ -1,20 +1,21 @@
 /** Commits the changes of one turn of the event loop in one command, which costs much less than one each. */
 
 import type { ActorEnvironment } from './environment.ts';
-import type { Change, Committed } from './store.ts';
+import type { Change, CommitResult } from './store.ts';
 
 /** Limits a batch, so that the leader runs it in a few milliseconds. A larger change is sent alone. */
 const MAX_WEIGHT = 256 * 1024;
 /** Each record, task or message costs about as much as this many characters. */
 const ITEM_WEIGHT = 2048;
+const KEY_WEIGHT = 512;
 
 interface Waiting {
   readonly change: Change;
-  readonly resolve: (result: Committed | null) => void;
+  readonly resolve: (result: CommitResult) => void;
   readonly reject: (error: unknown) => void;
 }
 
-type Send = (changes: Change[]) => Promise<readonly (Committed | null)[]>;
+type Send = (changes: Change[]) => Promise<readonly CommitResult[]>;
 
 export class Batcher {
   readonly #clock: ActorEnvironment['clock'];
@@ -27,16 +28,18 @@ export class Batcher {
     this.#send = send;
   }
 
-  /** Resolves with null after a conflict. */
-  commit(change: Change): Promise<Committed | null> {
-    const { state, added, removed, messages } = change;
+  commit(change: Change): Promise<CommitResult> {
+    const { state, added, removed, messages, keys } = change;
     const texts = [
       state,
       ...removed,
       ...added.map(({ work }) => work),
       ...messages.map((one) => one.message),
     ];
-    const weight = texts.reduce((sum, text) => sum + ITEM_WEIGHT + text.length, 0);
+    const weight = texts.reduce(
+      (sum, text) => sum + ITEM_WEIGHT + text.length,
+      KEY_WEIGHT * (keys?.moved.length ?? 0),
+    );
     if (this.#weight + weight > MAX_WEIGHT) this.#flush();
     if (this.#batch.length === 0) this.#clock.defer(() => this.#flush());
     this.#weight += weight;

@@ -8,12 +8,16 @@ import { ActorFinishedError, ActorStuckError, ChartChangedError, NoSuchActorErro
 import type { Call } from './call-queues.ts';
 import type { Chart } from './chart.ts';
 import { Draft } from './draft.ts';
+import { RECENT_KEYS } from './event-keys.ts';
 import type { Change, View } from './store.ts';
 
 /** An event or a result. Without a `message`, it only has the actor take the steps that are due. */
 export type Delivery = {
   readonly message?: string | undefined;
+  /** The digest of its key. */
   readonly key?: string | undefined;
+  /** Set once the store has found the key among the actor's older ones. */
+  isRepeated?: boolean;
   /** The fields of the event that are not in the message, because they cannot be copied. */
   readonly lent?: (() => object) | undefined;
 };
@@ -37,11 +41,11 @@ export interface Plan {
   readonly calls: readonly (readonly [ActorCall, AnyMachineSnapshot?])[];
 }
 
-/**
- * The most events in one commit. It must not exceed the number of keys that an actor remembers: after an
- * unknown outcome, callers may retry all these events, and one whose key was forgotten would apply twice.
- */
-export const MAX_SHARED_EVENTS = 100;
+/** The most events in one commit. Their keys all fit into the record, so only those of earlier ones move. */
+export const MAX_SHARED_EVENTS = RECENT_KEYS;
+
+const isRetry = ({ keys }: Draft, { key, isRepeated }: Delivery) =>
+  key !== undefined && (isRepeated === true || keys.isRecent(key));
 
 /** Throws the error of the first call. */
 export function planFor(chart: Chart, address: string, view: View, queue: readonly ActorCall[]): Plan {
@@ -101,7 +105,7 @@ const isDelivery = (call: ActorCall): call is DeliveryCall => !('edit' in call.r
 function planBefore(address: string, draft: Draft, view: View, first: ActorCall): Plan | undefined {
   const { record, nowMs, problem, isParked, isGuess } = view;
   if (record === undefined) throw new NoSuchActorError(address);
-  if (draft.hasKey((first.request as Delivery).key)) return { draft, change: undefined, calls: [[first]] };
+  if (isRetry(draft, first.request as Delivery)) return { draft, change: undefined, calls: [[first]] };
   if (record.isFinished) throw new ActorFinishedError('send to', address);
   // Workers have died repeatedly on the actor's next message or timer, and have given up. This call would
   // have to deliver that first, which could kill this process too.
@@ -126,7 +130,7 @@ function deliverAll(
   for (const call of calls) {
     const { message, key, lent } = call.request;
     if (hasStepped && (message === undefined || !draft.prepareNext())) break;
-    if (message !== undefined && !draft.hasKey(key)) {
+    if (message !== undefined && !isRetry(draft, call.request)) {
       draft.deliver(message, key, lent?.());
       hasStepped = true;
     }

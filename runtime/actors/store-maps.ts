@@ -78,6 +78,8 @@ export const maps = {
   /** Workers watch the key of their chart. */
   signals: map<0>(),
   turns: map<Turns>(),
+  /** See `event-keys.ts`. */
+  keys: map<0>(),
 };
 
 type ValueIn<Name extends keyof typeof maps> = NonNullable<ReturnType<(typeof maps)[Name]['get']>>;
@@ -92,7 +94,8 @@ export const PAGE_ITEMS = 100;
 const PAGE_CHARACTERS = 128 * 1024;
 const TIME_DIGITS = 10;
 
-const sortable = (ms: number) => Math.min(Math.ceil(ms), NEVER).toString(36).padStart(TIME_DIGITS, '0');
+export const sortable = (ms: number): string =>
+  Math.min(Math.ceil(ms), NEVER).toString(36).padStart(TIME_DIGITS, '0');
 const lanePrefix = (chart: string, lane: Lane) => `${chart}\0${lane}\0`;
 export const tasksFor = (state: State, key: string): StateMap<Task> =>
   isWakeKey(key) ? state.wakes : state.tasks;

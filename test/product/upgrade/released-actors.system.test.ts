@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   type AnyActorRef,
   type AnyStateMachine,
+  assign,
   createMachine,
   forwardTo,
   fromPromise,
@@ -183,4 +184,20 @@ it('the children of invokes without names go on once these have the ids from the
   const { children } = await openActors(cluster, reordered as AnyStateMachine).send('a', { type: 'look' });
 
   expect(children['1.m'].getSnapshot().context).toEqual({ input: 'finance' });
+});
+
+it('the older keys of an actor outlast the steps of the previous release, which knows the latest', async () => {
+  const cluster = await startCluster();
+  const add = { actions: assign({ count: ({ context }) => context.count + 1 }) };
+  const account: AnyStateMachine = createMachine({ id: 'm', context: { count: 0 }, on: { add } } as never);
+  const [old, next] = [released.openActors(cluster, account), openActors(cluster, account)];
+  await next.start('a');
+  await Promise.all(
+    Array.from({ length: 150 }, (_, at) => next.send('a', { type: 'add' }, { key: `${at}` })),
+  );
+
+  for (const key of ['149', 'new']) await old.send('a', { type: 'add' }, { key });
+
+  for (const key of ['0', 'new'])
+    expect((await next.send('a', { type: 'add' }, { key })).context.count).toBe(151);
 });

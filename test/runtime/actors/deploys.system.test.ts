@@ -1,7 +1,15 @@
 /** The sixth month: changed charts, events that throw, retention and a full store. */
 
 import { describe, expect, it } from 'vitest';
-import { type AnyStateNodeConfig, assign, createMachine, fromPromise, raise, sendTo } from 'xstate';
+import {
+  type AnyStateMachine,
+  type AnyStateNodeConfig,
+  assign,
+  createMachine,
+  fromPromise,
+  raise,
+  sendTo,
+} from 'xstate';
 import {
   type ActorsOptions,
   actorStore,
@@ -174,10 +182,17 @@ describe('a deploy', () => {
     await expect(second.send('a', touch)).rejects.toThrow('"m.waiting.new" without taking the entry actions');
   });
 
-  it('that adds a field to the context is refused until migrate adds it', async () => {
+  it.each([
+    ['literal', (context: object) => context],
+    [
+      'computed',
+      (context: object) =>
+        ({ input }: never) => ({ ...context, id: Object(input).ids?.at(0) }),
+    ],
+  ])('that adds a field to a %s context is refused until migrate adds it', async (_, contextOf) => {
     const cluster = await startCluster();
     const deploy = (context: object, options?: ActorsOptions) =>
-      openActors(cluster, createMachine({ id: 'm', context }), options);
+      openActors(cluster, createMachine({ id: 'm', context: contextOf(context) }), options);
     await deploy({ cents: 5 }).start('a');
     await expect(deploy({ cents: 0, fee: 1 }).getSnapshot('a')).rejects.toThrow('lacks the field "fee"');
 
@@ -185,6 +200,35 @@ describe('a deploy', () => {
     const snapshot = await deploy({ cents: 0, fee: 1 }, { version: 2, migrate }).getSnapshot('a');
 
     expect(snapshot?.context).toEqual({ cents: 5, fee: 1 });
+  });
+
+  it('misses no field that the context gives only to other actors', async () => {
+    const context = ({ input }: { input: { isPaid?: boolean } }) =>
+      input.isPaid ? { plan: 1 } : { days: 30 };
+    const actors = openActors(
+      await startCluster(),
+      createMachine({ id: 'm', context } as never) as AnyStateMachine,
+    );
+    await actors.start('a', {});
+
+    expect((await actors.send('a', touch)).context).toEqual({ days: 30 });
+  });
+
+  it('that renames a delayed event does not drop it at a higher version', async () => {
+    const waiting = (type: string) => ({ entry: raise({ type }, { delay: DAY_MS }), on: { [type]: 'late' } });
+    const { cluster, deploy } = await deployed({ waiting: waiting('expire'), late: {} } as States);
+    const edit = (options: ActorsOptions) =>
+      deploy({ waiting: waiting('lapse'), late: {} } as States, options);
+    await edit({ version: 2 }).send('a', touch);
+    await cluster.advance(2 * DAY_MS);
+    await expect(edit({ version: 2 }).send('a', touch)).rejects.toThrow('on: { "expire": {} }');
+
+    const fixed = edit({
+      version: 3,
+      migrateData: (data, { version }) => (version < 3 ? { type: 'lapse' } : data),
+    });
+
+    expect((await fixed.send('a', touch)).value).toBe('late');
   });
 
   it('cannot leave an active actor in a final state', async () => {
@@ -315,9 +359,9 @@ describe.each<[string, AnyStateNodeConfig, AnyStateNodeConfig]>([
     await newer.waitFor('a', isDone);
   });
 
-  it('is treated as in XState at a higher version without it', async () => {
+  it('is treated as in XState at a higher version that ignores it', async () => {
     const { deploy } = await metByOlderWorker();
-    const raised = deploy({ waiting: before }, { version: 2 });
+    const raised = deploy({ waiting: { ...before, on: { late: {} } } }, { version: 2 });
 
     startWorker(raised);
     await raised.resume('a');

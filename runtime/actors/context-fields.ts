@@ -42,6 +42,3 @@ export function fieldsLackedBy(context: unknown, machine: AnyStateMachine): read
   fieldsByMachine.set(machine, fields);
   return fields.filter((field) => !(field in Object(context)));
 }
-
-export const hasComputedContext = ({ config }: AnyStateMachine): boolean =>
-  typeof config.context === 'function';

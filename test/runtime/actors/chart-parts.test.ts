@@ -2,7 +2,12 @@
 
 import { expect, it } from 'vitest';
 import { and, assign, createMachine, not, raise, sendTo } from 'xstate';
-import { findInlineAction, hashOf, inlineActionsOf } from '../../../runtime/actors/chart-parts.ts';
+import {
+  findInlineAction,
+  hashOf,
+  inlineActionsOf,
+  obstaclesIn,
+} from '../../../runtime/actors/chart-parts.ts';
 
 function parts(): unknown[] {
   const circular = { self: {} };
@@ -48,4 +53,23 @@ it('an action is not found in the place of a branch whose guard differs only in 
   const [gold] = inlineActionsOf(chart(['gold', 'silver'])).values();
 
   expect(findInlineAction(chart(['silver', 'gold']), gold as NonNullable<typeof gold>)).toBeUndefined();
+});
+
+it('closures of one source are refused in one transition, and not taken for each other elsewhere', () => {
+  const mail = (text: string) => () => text;
+  const [welcome] = inlineActionsOf(createMachine({ id: 'm', entry: mail('welcome') })).values();
+  const after = createMachine({ id: 'm', exit: mail('goodbye') });
+
+  expect(findInlineAction(after, welcome as NonNullable<typeof welcome>)).toBeUndefined();
+  expect(obstaclesIn(createMachine({ id: 'm', entry: [mail('one'), mail('two')] }))).toEqual([
+    expect.stringContaining('differ only in their closures'),
+  ]);
+});
+
+it('a wildcard of a parent counts as an onError for the machines that it may spawn', () => {
+  const child = createMachine({ entry: () => 'mail' });
+
+  expect(obstaclesIn(createMachine({ id: 'm', on: { '*': {} } }, { actors: { child } }))).toEqual([
+    expect.stringContaining('declare it async'),
+  ]);
 });

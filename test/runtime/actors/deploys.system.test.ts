@@ -164,6 +164,25 @@ describe('a deploy', () => {
     expect((await second.metrics()).overdueMs).toBe(0);
   });
 
+  it('that edits one delay of a state and adds another is refused', async () => {
+    const { deploy } = await deployed({ waiting: { after: { [30 * DAY_MS]: 'end' } } });
+
+    const second = deploy({ waiting: { after: { [60 * DAY_MS]: 'end', [7 * DAY_MS]: 'end' } } });
+
+    await expect(second.send('a', touch)).rejects.toThrow('the chart has no place for');
+  });
+
+  it('that renames a state keeps the timers of its substates', async () => {
+    const state = { initial: 'inner', states: { inner: { after: { [2 * DAY_MS]: '#m.late' } } } };
+    const { cluster, deploy } = await deployed({ old: state, late: {} });
+    const migrate = () => ({ value: { fresh: 'inner' }, context: {}, renamed: { '#m.old': '#m.fresh' } });
+    await cluster.advance(3 * DAY_MS);
+
+    const second = deploy({ fresh: state, late: {} }, { version: 2, migrate });
+
+    expect((await second.send('a', touch)).value).toBe('late');
+  });
+
   it('that gives an actor its first timer starts it at resume', async () => {
     const { deploy } = await deployed({ waiting: {} });
     const second = deploy({ waiting: { after: { 0: 'end' } } });
@@ -193,13 +212,13 @@ describe('a deploy', () => {
     const cluster = await startCluster();
     const deploy = (context: object, options?: ActorsOptions) =>
       openActors(cluster, createMachine({ id: 'm', context: contextOf(context) }), options);
-    await deploy({ cents: 5 }).start('a');
+    await openActors(cluster, createMachine({ id: 'm', context: { cents: 5, id: 1 } })).start('a');
     await expect(deploy({ cents: 0, fee: 1 }).getSnapshot('a')).rejects.toThrow('lacks the field "fee"');
 
     const migrate = ({ value, context }: StoredPosition) => ({ value, context: { ...context, fee: 1 } });
     const snapshot = await deploy({ cents: 0, fee: 1 }, { version: 2, migrate }).getSnapshot('a');
 
-    expect(snapshot?.context).toEqual({ cents: 5, fee: 1 });
+    expect(snapshot?.context).toEqual({ cents: 5, id: 1, fee: 1 });
   });
 
   it('misses no field that the context gives only to other actors', async () => {

@@ -59,6 +59,30 @@ it('the retry of an old event succeeds although the actor has finished', async (
   await expect(add('new')).rejects.toMatchObject({ name: 'ActorFinishedError' });
 });
 
+it('the keys of a deleted actor do not count for the next one with its id', async () => {
+  const { cluster, add, addMany } = await openAccount({ retainKeysMs: 9 * DAY_MS });
+  const other = openActors(cluster, account);
+  await addMany('sale', 2 * RECENT_KEYS);
+  await other.stop('a');
+  await cluster.advance(2 * DAY_MS);
+  await openMachine(cluster, actorStore).commands.expire('account');
+  await other.start('a');
+
+  expect(await add('sale 0')).toBe(1);
+});
+
+it('without a worker, later events delete the old keys', async () => {
+  const { cluster, addMany } = await openAccount();
+  await addMany('monday', 2 * RECENT_KEYS);
+  await cluster.advance(2 * DAY_MS);
+
+  await addMany('wednesday', 2 * RECENT_KEYS);
+
+  expect((await openMachine(cluster, actorStore).state.keys.entries()).size).toBeLessThanOrEqual(
+    2 * RECENT_KEYS,
+  );
+});
+
 it('a worker deletes the keys after their time, and they can be used again', async () => {
   const { cluster, accounts, add, addMany } = await openAccount({ retainKeysMs: 60_000 });
   const { keys, queue } = openMachine(cluster, actorStore).state;
@@ -72,15 +96,16 @@ it('a worker deletes the keys after their time, and they can be used again', asy
   expect(await add('sale 0')).toBe(701);
 });
 
-it('an actor that can keep no further key refuses the event, until a set has expired', () => {
-  const changeAt = (nowMs: number) => {
+it('an actor that can keep no further key refuses the event, until it may forget some', () => {
+  const changeAt = (nowMs: number, retainMs = DAY_MS) => {
     const recent = Array.from({ length: RECENT_KEYS }, (_, at) => `${at}`);
-    const state = { seed: 'seed', keys: recent, keySets: [[DAY_MS, 500_000]] } as ActorState;
-    const keys = new EventKeys(state, nowMs);
+    const state = { seed: 'seed', keys: recent, keySets: [[2 * DAY_MS, 500_000, 0]] } as ActorState;
+    const keys = new EventKeys(state, nowMs, retainMs);
     keys.add('new');
-    return keys.toChange('account/a', nowMs, DAY_MS);
+    return keys.toChange('account/a', nowMs);
   };
 
   expect(() => changeAt(DAY_MS - 1)).toThrow('Lower the option retainKeysMs');
-  expect(changeAt(DAY_MS)).toMatchObject({ used: ['new'], moved: ['0'] });
+  for (const change of [changeAt(DAY_MS), changeAt(60_000, 60_000)])
+    expect(change).toMatchObject({ used: ['new'], moved: ['0'] });
 });

@@ -98,13 +98,19 @@ describe('a conversion that stays in the program', () => {
     await expect.poll(() => paidCents).toEqual([500]);
   });
 
-  it('does not reach a child machine that it has not asked for', async () => {
+  const toCentsInM: ActorsOptions['migrate'] = (stored, { machineId }) =>
+    machineId === 'm' ? { ...stored, context: { amount: stored.context.amount * 100 } } : stored;
+
+  it.each([
+    ['that it has not asked for', 'fee', toCents],
+    ['with the id of another', 'm', { version: 2, migrate: toCentsInM }],
+  ])('does not reach a child machine %s', async (_, id, options) => {
     const cluster = await startCluster();
-    const src = createMachine({ id: 'fee', context: { amount: 3 } });
+    const src = createMachine({ id, context: { amount: 3 } });
     const chart = createMachine({ id: 'm', context: { amount: 5 }, invoke: { src } });
     await openActors(cluster, chart).start('a');
 
-    await expect(openActors(cluster, chart, toCents).getSnapshot('a')).rejects.toThrow('machineId "fee"');
+    await expect(openActors(cluster, chart, options).getSnapshot('a')).rejects.toThrow(`machineId "${id}"`);
   });
 });
 
@@ -198,20 +204,20 @@ describe('after a reminder has fired, an edit of the delays', () => {
     return { cluster, deploy };
   }
 
-  it.each([[[2, 3]], [[1, 7]], [[2, 7]], [[5, 3]]])('to %j days repeats no reminder', async (days) => {
+  it('to a later deadline repeats no reminder', async () => {
     const { cluster, deploy } = await reminded();
     await cluster.advance(6 * DAY_MS);
 
-    const edited = deploy(days);
+    const edited = deploy([1, 7]);
     startWorker(edited);
 
     expect((await edited.waitFor('a', isDone)).context.reminders).toBe(1);
   });
 
-  it('is refused if the reminder takes the delay of the deadline', async () => {
+  it.each([[[2, 3]], [[3, 7]], [[2, 7]], [[5, 3]]])('to %j days is refused at any version', async (days) => {
     const { deploy } = await reminded();
 
-    await expect(deploy([3, 7], { version: 2 }).getSnapshot('a')).rejects.toThrow('has no place for');
+    await expect(deploy(days, { version: 2 }).getSnapshot('a')).rejects.toThrow('has no place for');
   });
 });
 

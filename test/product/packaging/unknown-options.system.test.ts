@@ -28,6 +28,7 @@ const calls: Readonly<Record<string, Call>> = {
   'Locks.request': (options) => local.locks.request('a', options, job),
   'RaftHost.close': (options) => host.close(options),
   'RaftHost.openGroup': (options) => host.openGroup('a', options),
+  'RaftHost.removeGroup': (options) => host.removeGroup('a', options),
   'RaftHost.whileLeading': (options: object) => host.whileLeading(job, { name: 'a', ...options }),
   'RaftNode.close': (options) => local.close(options),
   'RaftNode.reconfigure': (options) => local.reconfigure([options]),

@@ -112,7 +112,8 @@ export const stories: readonly Story[] = [
   {
     promise: 'a group rests although an answer takes longer than a heartbeat interval',
     bug: 'last-answer-ends-rest',
-    planOf: (seed) => ({ ...atRest('crash')(seed), usualDelayTicks: 30, workTicks: 1000 }),
+    // The hosts connect, confirm the group's name and elect a leader, each in several slow round trips.
+    planOf: (seed) => ({ ...atRest('crash')(seed), usualDelayTicks: 30, workTicks: 1600 }),
   },
   {
     promise: 'a job keeps its lock in a group that is not used otherwise',

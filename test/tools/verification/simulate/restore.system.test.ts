@@ -30,7 +30,9 @@ it('restored hosts pass a seed in which the simulator finds a table that the bac
   const plan = drawHostsPlan(1, TICKS, { hosts: 'tables', restore: true, servers: 3, clients: 2 });
   const skipsTables = {
     ...noBug,
-    changes: [{ path: 'runtime/node/backup/back-up.ts', from: 'access } of tables)', to: 'access } of [])' }],
+    changes: [
+      { path: 'runtime/node/backup/back-up.ts', from: 'access } of namedTables)', to: 'access } of [])' },
+    ],
   };
 
   const broken = await (await editHostSimulator(skipsTables)).simulateHosts(plan);

@@ -40,29 +40,36 @@ it('an inline action is not taken for a new one beside the named action that has
 it('one of two inline actions with the same source is found beside a new named action', () => {
   const mail = (text: string) => () => text;
   const [hello, goodbye] = [mail('hello'), mail('goodbye')];
-  const [before] = inlineActionsOf(createMachine({ id: 'm', entry: hello, exit: goodbye })).values();
-  const after = createMachine({ id: 'm', entry: ['count', hello], exit: goodbye });
+  const chart = (entry: unknown[]) =>
+    createMachine({ id: 'm', entry, initial: 'a', states: { a: { exit: goodbye } } } as never);
+  const [before] = inlineActionsOf(chart([hello])).values();
 
-  expect(findInlineAction(after, before as NonNullable<typeof before>)).toBe(hello);
+  expect(findInlineAction(chart(['count', hello]), before as NonNullable<typeof before>)).toBe(hello);
 });
 
-it('an action is not found in the place of a branch whose guard differs only in its parameters', () => {
-  const mail = (tier: string) => () => tier;
-  const branch = (tier: string) => ({ guard: { type: 'isTier', params: tier }, actions: mail(tier) });
-  const chart = (tiers: string[]) => createMachine({ id: 'm', on: { go: tiers.map(branch) } });
-  const [gold] = inlineActionsOf(chart(['gold', 'silver'])).values();
+it('an action that two states share is not taken for what replaces it in one, and survives a third', () => {
+  const notify = () => 'notify';
+  const chart = (b: unknown, c?: unknown) =>
+    createMachine({
+      id: 'm',
+      initial: 'a',
+      states: { a: { entry: notify }, b: { entry: b }, c: { entry: c } },
+    } as never);
+  const [before] = inlineActionsOf(chart(notify)).values();
+  const findIn = (machine: ReturnType<typeof chart>) =>
+    findInlineAction(machine, before as NonNullable<typeof before>);
 
-  expect(findInlineAction(chart(['silver', 'gold']), gold as NonNullable<typeof gold>)).toBeUndefined();
+  expect([findIn(chart(() => 'refund')), findIn(chart(notify, notify))]).toEqual([undefined, notify]);
 });
 
-it('closures of one source are refused in one transition, and not taken for each other elsewhere', () => {
+it('closures of one source are refused in one state, and not taken for each other elsewhere', () => {
   const mail = (text: string) => () => text;
   const [welcome] = inlineActionsOf(createMachine({ id: 'm', entry: mail('welcome') })).values();
-  const after = createMachine({ id: 'm', exit: mail('goodbye') });
+  const after = createMachine({ id: 'm', initial: 'a', states: { a: { entry: mail('goodbye') } } });
 
   expect(findInlineAction(after, welcome as NonNullable<typeof welcome>)).toBeUndefined();
-  expect(obstaclesIn(createMachine({ id: 'm', entry: [mail('one'), mail('two')] }))).toEqual([
-    expect.stringContaining('differ only in their closures'),
+  expect(obstaclesIn(createMachine({ id: 'm', entry: mail('one'), exit: mail('two') }))).toEqual([
+    expect.stringContaining('the same source code'),
   ]);
 });
 

@@ -10,6 +10,7 @@ import {
   raise,
   sendTo,
   spawnChild,
+  stopChild,
 } from 'xstate';
 import { type ActorsOptions, openActors } from '../../../runtime/entry-points/actors.ts';
 import { DAY_MS, startCluster, startWorker } from './opened-actors.ts';
@@ -334,7 +335,7 @@ describe('the advice of a refusal works for', () => {
     const timer = (days: number, state: string) => `xstate.after.${days * DAY_MS}.${state}`;
     await expect(deploy('new').send('a', look)).rejects.toThrow(`"${timer(3, 'old.a')}": "<new id>"`);
     const renamed = { '#old.a': '#new.a', '#old.b': '#new.b' };
-    const mistyped = { ...renamed, [timer(3, 'old.b')]: 'typo' };
+    const mistyped = { ...renamed, '#old.b': '#typo' };
     await expect(deploy('new', mistyped).send('a', look)).rejects.toThrow(
       `no place for "${timer(3, 'old.b')}"`,
     );
@@ -403,4 +404,17 @@ it('an actor goes on if a substate invokes the systemId of a child that has fini
   await orders.send('a', { type: 'yes' });
 
   expect((await orders.send('a', { type: 'look' })).value).toEqual({ asking: 'again' });
+});
+
+it('an actor goes on after it has stopped the child of an active invoke', async () => {
+  const config = {
+    id: 'm',
+    invoke: { id: 'own', src: 'child' },
+    on: { drop: { actions: stopChild('own') } },
+  };
+  const actors = openActors(await startCluster(), chart(config, { child: childWith({}) }));
+  await actors.start('a');
+  await actors.send('a', { type: 'drop' });
+
+  for (const type of ['look', 'look']) expect((await actors.send('a', { type })).children).toEqual({});
 });

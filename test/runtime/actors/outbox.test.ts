@@ -89,37 +89,24 @@ it('stop aborts the action that is running, and discards those that wait', async
   expect([calls, signals[0]?.aborted, (await actors.metrics()).stored.tasks]).toEqual([['a'], true, 0]);
 });
 
-it('an inline action is found after a move or an edit, but not after both', async () => {
+it('an inline action is found after a move within its state, and after an edit only under its name', async () => {
   const cluster = await startCluster();
   const calls: string[] = [];
   const [mail, edited, log] = [() => calls.push('mail'), () => calls.push('edited'), () => calls.push('log')];
-  const deploy = (id: string, entry: (() => unknown)[]) => openActors(cluster, createMachine({ id, entry }));
-  for (const id of ['moved', 'edited', 'both']) await deploy(id, [mail]).start('a');
-
+  const deploy = (id: string, entry: (() => unknown)[], actions = {}) =>
+    openActors(cluster, createMachine({ id, entry }, { actions }));
+  for (const id of ['moved', 'edited']) await deploy(id, [mail]).start('a');
   startWorker(deploy('moved', [log, mail]));
-  startWorker(deploy('edited', [edited]));
-  const both = deploy('both', [log, edited]);
-  startWorker(both);
+  const unnamed = deploy('edited', [edited]);
+  const { worker } = startWorker(unnamed);
+  expect(await problemsOf(unnamed)).toMatchObject([{ name: 'edited entry #1' }]);
+  await worker.close();
 
-  expect(await problemsOf(both)).toMatchObject([{ name: 'both entry #1' }]);
+  const named = deploy('edited', [edited], { 'edited entry #1': edited });
+  startWorker(named);
+  await named.resume('a');
+
   await expect.poll(() => calls.toSorted()).toEqual(['edited', 'mail']);
-});
-
-it('an inline action is not taken for the one that has got its place', async () => {
-  const cluster = await startCluster();
-  const calls: string[] = [];
-  const pay = (kind: string) => () => calls.push(kind);
-  const [charge, refund] = [{ actions: pay('charge') }, { guard: () => false, actions: pay('refund') }];
-  const deploy = (go: object[]) =>
-    openActors(cluster, createMachine({ id: 'm', on: { go, tip: { actions: pay('tip') } } }));
-  await deploy([charge, refund]).start('a');
-  await deploy([charge, refund]).send('a', { type: 'go' });
-
-  const swapped = deploy([refund, charge]);
-  startWorker(swapped);
-
-  expect(await problemsOf(swapped)).toMatchObject([{ name: 'm go[0] #1' }]);
-  expect(calls).toEqual([]);
 });
 
 it('a worker that is closed hands the cursor over', async () => {

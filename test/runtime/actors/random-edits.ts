@@ -134,7 +134,7 @@ async function followAdvice(send: () => Promise<unknown>, rename: (storedId: str
   for (let count = 1; ; count += 1) {
     const refusal = await send().then(() => null, String);
     const example = /renamed: (\{.*?\})/.exec(refusal ?? '')?.[1];
-    if (example === undefined || count === 8) return refusal;
+    if (example === undefined || count === 12) return refusal;
     for (const id of Object.keys(JSON.parse(example))) rename(id);
   }
 }

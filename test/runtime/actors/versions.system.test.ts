@@ -214,6 +214,20 @@ describe('after a reminder has fired, an edit of the delays', () => {
     expect((await edited.waitFor('a', isDone)).context.reminders).toBe(1);
   });
 
+  it('that moves the reminder to the delay of the deadline needs the new ids of both', async () => {
+    const { cluster, deploy } = await reminded();
+    const idOf = (days: number) => `xstate.after.${days * DAY_MS}.m.open`;
+    const edit = (renamed: Record<string, string>) =>
+      deploy([3, 7], { version: 2, migrate: (stored) => ({ ...stored, renamed }) });
+    await expect(edit({ [idOf(1)]: idOf(7) }).getSnapshot('a')).rejects.toThrow(`"${idOf(3)}": "<new id>"`);
+    await cluster.advance(6 * DAY_MS);
+
+    const fixed = edit({ [idOf(1)]: idOf(3), [idOf(3)]: idOf(7) });
+    startWorker(fixed);
+
+    expect((await fixed.waitFor('a', isDone)).context.reminders).toBe(1);
+  });
+
   it.each([[[2, 3]], [[3, 7]], [[2, 7]], [[5, 3]]])('to %j days is refused at any version', async (days) => {
     const { deploy } = await reminded();
 

@@ -127,7 +127,8 @@ export async function readBackup(
       copies.filter(({ header }) => header.group === group),
       stored,
     );
-  const groups = new Map(copies.map(({ header: { group } }) => [group, newestCopy(copiesOf(group), stored)]));
+  const wanted = copies.map(({ header }) => header.group).filter((group) => copiesOf(group).length > 0);
+  const groups = new Map(wanted.map((group) => [group, newestCopy(copiesOf(group), stored)]));
   const names = new Set(stored.flatMap(({ header }) => ('name' in header ? [header.name] : [])));
   // Without any name, `sourcesOf` explains why these shards cannot be used.
   const isNameless = names.size === 0 && stored.some(isOfAllShards);

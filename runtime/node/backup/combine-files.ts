@@ -93,7 +93,7 @@ export function mixtureIn(items: readonly StoredItem[]): string | null {
 export const headerOfFile = ({ file }: Pick<StoredItem, 'file'>, all: readonly StoredItem[]) =>
   defined(all.find((item) => item.file === file)).header;
 
-/** Leaves out the copies of a group that was deleted, if another group has taken its name. */
+/** Leaves out the copies of a group that was deleted, if another has its name, even one that is missing. */
 export function withoutDeleted(copies: readonly StoredItem<GroupHeader>[], all: readonly StoredItem[]) {
   const ids = all.flatMap(({ header }) => ('member' in header ? (header.deleted ?? []) : []));
   const deleted = copies.flatMap(({ header: { history } }) =>
@@ -103,7 +103,11 @@ export function withoutDeleted(copies: readonly StoredItem<GroupHeader>[], all: 
     ({ header: { history } }) =>
       !history || !deleted.some((each) => each.id === history.id || descendsFrom(each, history.id)),
   );
-  return others.length > 0 ? others : copies;
+  const isReplaced = ({ header }: StoredItem) =>
+    'member' in header &&
+    deleted.some(({ id }) => header.deleted?.includes(id)) &&
+    header.missing.some((item) => 'group' in item && item.group === copies[0]?.header.group);
+  return others.length > 0 || all.some(isReplaced) ? others : copies;
 }
 
 /** Chooses among the copies of a group. */

@@ -38,3 +38,12 @@ it('a client does not follow a drill on the machines of former members', async (
 it('a server that is forced recognizes a rival that opens its port between two probes', async () => {
   expect((await runFlags('--histories --seed 77')).failure).toBeNull();
 });
+
+it.each([
+  [170083, 'a removed host no longer counts for a new group, although it still votes in the directory'],
+  [170136, 'a group stays given up when a restored host founds another of its name'],
+  [170161, 'a host that has lost a name tells the others before its program ends'],
+  [170223, 'a deleted group does not stand in for a lost one of its name'],
+])('--life --seed %i passes: %s', async (seed) => {
+  expect((await runFlags(`--life --seed ${seed}`)).failure).toBeNull();
+});

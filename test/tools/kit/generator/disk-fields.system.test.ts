@@ -10,12 +10,17 @@ const shop = createMachine({ context: { paid: false, isBooking: false } });
 const actors = { east: shop, west: shop.provide({}) };
 
 it.each<[string, System, unknown]>([
-  ['its `disk` fields, also behind provide()', { actors, disk: { west: ['paid'] } }, ['paid']],
-  ['the whole context if nothing crashes', { actors }, undefined],
+  ['its `disk` fields, also behind provide()', { actors, crashes: 1, disk: { west: ['paid'] } }, ['paid']],
+  ['a refusal by default', { actors }, expect.stringContaining('Add crashes: 1, disk: { east: […] } in')],
   [
-    'the whole context if the system lacks it',
+    'a refusal if nothing crashes',
+    { actors, disk: { west: ['paid'] } },
+    expect.stringContaining('Add crashes: 1 in'),
+  ],
+  [
+    'a refusal if the system lacks it',
     { actors: { other: createMachine({}) }, crashes: 1 },
-    undefined,
+    expect.stringContaining('Add it to `actors`'),
   ],
   [
     'a refusal if it crashes without `disk`',

@@ -22,12 +22,17 @@ interface Step {
   hasThrown?: boolean;
   /** True if an action of the step has stopped the actor. */
   isLast?: boolean;
+  /** For each machine that has a custom action in the step, its snapshot at the end of the step. */
+  readonly snapshots: Map<LiveActor, unknown>;
   readonly effects: { readonly run: () => void; readonly isCleanup: boolean }[];
 }
 
 export class SavedSteps {
   readonly #save: (context: never) => unknown;
+  /** Undefined if `save` gets the whole context. */
+  readonly #disk: readonly string[] | undefined;
   readonly #stopActor: () => void;
+  #root: LiveActor | undefined;
   #current: Step | undefined;
   /** The saved step whose effects are running. */
   #releasing: Step | undefined;
@@ -36,8 +41,10 @@ export class SavedSteps {
   #queue = Promise.resolve();
   #isDiscarding = false;
 
-  constructor(save: (context: never) => unknown, stopActor: () => void) {
-    this.#save = save;
+  constructor(save: (context: never) => unknown, disk: Definition['disk'], stopActor: () => void) {
+    if (typeof disk === 'string') throw new Error(`Cannot create the actor with \`save\`: ${disk}`);
+    this.#save = disk === undefined ? save : withDisk(save, disk);
+    this.#disk = disk;
     this.#stopActor = stopActor;
   }
 
@@ -48,10 +55,11 @@ export class SavedSteps {
   /** Runs the code as a step, or as part of the one in progress. */
   run(code: (step: Step) => void): void {
     if (this.#current !== undefined) return code(this.#current);
-    const step: Step = { effects: [] };
+    const step: Step = { effects: [], snapshots: new Map() };
     this.#current = step;
     try {
       code(step);
+      for (const actor of step.snapshots.keys()) step.snapshots.set(actor, actor.getSnapshot());
     } finally {
       this.#current = undefined;
     }
@@ -102,26 +110,39 @@ export class SavedSteps {
     void Promise.reject(error);
   }
 
-  /** Must be called for each actor of the tree before it starts. */
+  /** Must be called for each actor of the tree before it starts, and first for the root. */
   adopt(actor: LiveActor): void {
+    this.#root ??= actor;
     const [send, on] = [actor._send.bind(actor), actor.on.bind(actor)];
     actor._send = (event) => this.run(() => send(event));
     actor.on = (type, listen) => on(type, (event) => this.hold(() => listen(event)));
+    const latest = actor.getSnapshot.bind(actor);
+    // Later steps are not saved yet, so an action must not reveal them.
+    actor.getSnapshot = () => (!this.isInStep && this.#releasing?.snapshots.get(actor)) || latest();
     const { _actorScope: scope } = actor;
     const execute = scope.actionExecutor;
     scope.actionExecutor = (action) => {
       const { type, exec } = action;
       // XState binds its own actions. The name alone would also admit a custom action called 'xstate.emit'.
       if (!exec || (type.startsWith('xstate.') && exec.name.startsWith('bound '))) execute(action);
-      else execute({ ...action, exec: (info, params) => this.#holdAction(() => exec(info, params)) });
+      else
+        execute({
+          ...action,
+          exec: (info, params) => this.#holdAction(actor, info.context, () => exec(info, params)),
+        });
     };
   }
 
   /** An action that throws cannot undo its saved step. So the actor ends there, as in a crash. */
-  #holdAction(action: () => void): void {
+  #holdAction(actor: LiveActor, context: object, action: () => void): void {
+    this.run(({ snapshots }) => snapshots.set(actor, undefined));
     this.hold(() => {
+      // The action has the context of its place in the step, which a later assignment may have copied.
+      const saved = new Set([this.#releasing?.context ?? {}, ...(actor === this.#root ? [context] : [])]);
       try {
+        const checks = [...saved].flatMap((each) => watchFields(each, this.#disk));
         action();
+        for (const throwIfChanged of checks) throwIfChanged();
       } catch (error) {
         this.#isDiscarding = true;
         throw error;
@@ -134,12 +155,7 @@ export class SavedSteps {
  * Lets `save` see only the `disk` fields. Any other field that came back after a restart, such as a flag for
  * a request in progress, would make a state that the model checker has not seen.
  */
-export function withDisk(
-  save: (context: never) => unknown,
-  disk: Definition['disk'],
-): (context: object) => unknown {
-  if (typeof disk === 'string') throw new Error(`Cannot create the actor with \`save\`: ${disk}`);
-  if (disk === undefined) return save as (context: object) => unknown;
+function withDisk(save: (context: never) => unknown, disk: readonly string[]): (context: object) => unknown {
   const refuse = (field: string) => () => {
     throw new Error(
       `\`save\` reads '${field}'. Add it to \`disk\` in system.ts, and run: npx raftchart verify`,
@@ -152,6 +168,36 @@ export function withDisk(
       Object.defineProperty(saved, field, { get: refuse(field) });
     return save(saved as never);
   };
+}
+
+/** Returns a check for each saved field. What follows a change in place would reveal what the disk lacks. */
+function watchFields(context: object, disk: readonly string[] | undefined): readonly (() => void)[] {
+  // A whole context may also hold actors and connections, which change all the time.
+  const isData = (value: object) => disk !== undefined || containers.has(Object.getPrototypeOf(value));
+  return (disk ?? Object.keys(context)).map((field) => {
+    const before = contentsOf(Reflect.get(context, field), isData);
+    return () => {
+      const after = contentsOf(Reflect.get(context, field), isData);
+      if (after.length === before.length && after.every((part, at) => Object.is(part, before[at]))) return;
+      throw new Error(`A custom action has changed '${field}' after it was saved. Change it with assign().`);
+    };
+  });
+}
+
+const containers = new Set([null, Object.prototype, Array.prototype, Map.prototype, Set.prototype]);
+
+/** The value, followed by all keys and values within it. */
+function contentsOf(value: unknown, isData: (value: object) => boolean): readonly unknown[] {
+  const contents = [value];
+  const seen = new Set<object>();
+  for (const part of contents) {
+    if (typeof part !== 'object' || part === null || seen.has(part) || !isData(part)) continue;
+    seen.add(part);
+    const entries = part instanceof Map || part instanceof Set ? [...part.entries()] : Object.entries(part);
+    contents.push(part instanceof Date ? part.getTime() : entries.length);
+    for (const entry of entries) contents.push(...entry);
+  }
+  return contents;
 }
 
 /** True for a machine, and for the logic of `fromTransition`. The model checker runs only these. */

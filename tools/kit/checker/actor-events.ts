@@ -376,11 +376,12 @@ export class ActorEvents {
     };
     const declared = this.#given.values?.[this.#actor] ?? {};
     const keys = [name, actorId].map((key) => `${key}.error`);
-    const isExpected =
-      catches(parent, child) || this.#isListed(failed) || keys.some((key) => key in declared);
+    const isHandled = catches(parent, child);
+    const isExpected = isHandled || this.#isListed(failed) || keys.some((key) => key in declared);
     const isRead = child.syncSnapshot || this.analysis.readsSnapshots;
     const failures = (): readonly TreeEvent[] => {
-      if (keys.some((key) => this.#isExcluded(key))) return [];
+      // Several children may share a key. Excluding the failure of one must not hide another's `onError`.
+      if (!isHandled && keys.some((key) => this.#isExcluded(key))) return [];
       if (isExpected) return outcomes(failed, 'error');
       const error = `the ${kind} ${name} has failed, and has no \`onError\`.`;
       return kind === 'callback' ? [] : [{ type: failed, error, actorId, $unhandled: `${name}.error` }];

@@ -63,16 +63,19 @@ function gapsInUndefined(given: System, second: SearchResult): readonly OpenReas
   ];
 }
 
+const staysSample = 'If every capacity is exceeded, this stays a sample, which --allow-sample accepts.';
+const allowLoss =
+  'If retries exceed every capacity, remove `loss: 0`, so that a full link may lose them. A protocol that ' +
+  'needs reliable links then stays a sample, which --allow-sample accepts.';
+
 function gapsInLiveness({ model: { links }, obligations }: SearchResult): readonly OpenReason[] {
   const [bound, fix] = links.hasOverflowed
-    ? [
-        'network.capacity',
-        'Raise it. If retries fill any link, let the chart limit them, or accept any order of messages.',
-      ]
+    ? ['network.capacity', `Raise it. ${links.isLossy ? staysSample : allowLoss}`]
     : [
         '`until`',
-        'Remove it, and cap the counter in the chart, as in Math.min(context.retries + 1, 3). Only if ' +
-          'reaching the bound is itself progress, add it to the second condition with ||.',
+        'If reaching the bound is itself progress, as with a token or a sequence number, add it to the ' +
+          'second condition with ||.\n  Only if it counts retries, remove `until`, and cap that counter in ' +
+          'the chart: Math.min(context.retries + 1, 3)',
       ];
   return obligations
     .filter(({ isCutOff }) => isCutOff)

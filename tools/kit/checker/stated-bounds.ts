@@ -22,8 +22,10 @@ export function statedBounds(given: System, found: SearchResult, inputs: InputBo
       (actor) => `${actor}: the external events are those in \`outside\`.`,
     ),
     ...Object.entries(given.excluded ?? {}).flatMap(([actor, types = []]) =>
-      types.map(
-        (type) => `${actor}: ${type} never ${type.endsWith('.error') ? 'occurs' : 'comes from outside'}.`,
+      types.map((type) =>
+        type.endsWith('.error')
+          ? `${actor}: ${type} never occurs where it has no \`onError\`.`
+          : `${actor}: ${type} never comes from outside.`,
       ),
     ),
     ...declared,
@@ -62,6 +64,9 @@ function networkBounds({ network = {} }: System, { model: { links } }: SearchRes
       ? [
           "A duplicate directly follows its original. To let it arrive after later messages, use order: 'any'.",
         ]
+      : []),
+    ...(links.dropsExcess
+      ? [`A link holds at most ${capacity} messages, and loses those sent while it is full.`]
       : []),
     ...(links.hasOverflowed && capacity !== undefined
       ? [`Runs with more than ${capacity} messages in flight on one link were not explored.`]

@@ -15,7 +15,10 @@ export const lock = system({
       now.server.context.written < before.server.context.written,
   },
   leadsTo: {
-    /** The server has no queue, so others may overtake ann forever. But it must go on granting the lock. */
+    /**
+     * The server has no queue, so others may overtake ann until the bound is reached. The verdict is still
+     * not SAFE unless she gets the lock in some run.
+     */
     'the lock is granted while a client waits': [
       ({ ann }) => ann.matches('waiting'),
       ({ ann, server }) => !ann.matches('waiting') || server.context.token > 2,
@@ -29,6 +32,15 @@ export const careless = server.provide({ guards: { tokenIsNewest: () => true } }
 
 /** The server's lease never expires. */
 export const patient = withoutLease(server);
+
+/** The client never takes the lock that it is granted. */
+export const deaf = withoutGrant(client);
+
+function withoutGrant(machine: typeof client): typeof client {
+  const { on: _, ...waiting } = machine.config.states?.waiting ?? {};
+  const states = { ...machine.config.states, waiting };
+  return createMachine({ ...machine.config, states } as never, machine.implementations as never) as never;
+}
 
 function withoutLease(machine: typeof server): typeof server {
   const { after: _, ...lent } = machine.config.states?.lent ?? {};

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { exploreSystem } from '../../../../tools/kit/checker/explore-system.ts';
 import { system } from '../../../../tools/kit/checker/index.ts';
 import { textOfExploration } from '../../../../tools/kit/checker/report.ts';
-import { careless, lock, patient } from './lock-system.ts';
+import { careless, deaf, lock, patient } from './lock-system.ts';
 
 const limits = { maxStates: 100_000 };
 
@@ -17,6 +17,17 @@ describe('a lock with leases', () => {
     const found = exploreSystem(lock, limits);
 
     expect(found).toMatchObject({ verdict: 'safe', violation: null });
+  });
+
+  it('is not safe if only a crash or the bound ends the wait of a client', () => {
+    const given = system({
+      ...lock,
+      actors: { ...lock.actors, ann: deaf, bob: deaf, eve: deaf },
+    });
+
+    const found = exploreSystem(given, limits);
+
+    expect(textOfExploration(given, found)).toMatch(/^OPEN.*Every run leaves the bounds/s);
   });
 
   it('without the fencing check, a former holder overwrites a newer write, in 9 steps', () => {

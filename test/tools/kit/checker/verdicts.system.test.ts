@@ -1,7 +1,16 @@
 /** Small systems whose verdicts depend on one feature of the links, the faults, the timers or fairness. */
 
 import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, emit } from 'xstate';
+import {
+  type AnyEventObject,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  emit,
+  enqueueActions,
+  fromPromise,
+  setup,
+} from 'xstate';
 import { exploreSystem } from '../../../../tools/kit/checker/explore-system.ts';
 import { system } from '../../../../tools/kit/checker/index.ts';
 import { textOfExploration } from '../../../../tools/kit/checker/report.ts';
@@ -340,13 +349,15 @@ describe('fairness', () => {
       const { verdict, text } = check({ ...counting, until: ({ sender }) => sender?.context.count > 3 });
 
       expect(verdict).toBe('sampled');
-      expect(text).toMatch(/`until` cuts off runs that may wait forever: it gets there.*\n.*Math\.min/);
+      expect(text).toMatch(
+        /`until` cuts off runs that may wait forever: it gets there.*\n.*\|\|.*\n.*retries.*Math/,
+      );
     });
 
-    it('advises a cap instead of `until`, with which it finds the deadlock', () => {
+    it('advises `until` first, and finds the deadlock once the retries are capped', () => {
       const capped = customerWith(assign({ count: ({ context }) => Math.min(context.count + 1, 3) }));
 
-      expect(check(counting, 100).openReasons[0]?.fix).toMatch(/^Cap it at 3 in the chart/);
+      expect(check(counting, 100).openReasons[0]?.fix).toMatch(/^Add until: .*sender.context.count > 3/);
       expect(check({ actors: { sender: capped, receiver }, ...served }).verdict).toBe('unsafe');
     });
   });
@@ -369,6 +380,77 @@ describe('fairness', () => {
       }).verdict;
 
     expect([withCapacity(1), withCapacity(2)]).toEqual(['sampled', 'unsafe']);
+  });
+
+  describe('with retries that fill a FIFO link', () => {
+    type Bit = { context: { count: number }; event: { bit: number } };
+    const isCurrent = ({ context, event }: Bit) => event.bit === context.count % 2;
+    /** The alternating bit protocol, which needs the order of its messages. */
+    const checkBits = (network: object, extra: readonly object[] = []) =>
+      check({
+        actors: {
+          sender: machine({
+            context: { count: 0 },
+            initial: 'sending',
+            states: {
+              sending: {
+                always: { guard: ({ context }: Bit) => context.count === 3, target: 'done' },
+                entry: [
+                  emit(({ context }) => ({ type: 'Data', to: 'receiver', bit: context.count % 2 })),
+                  ...extra,
+                ],
+                after: { 1000: { target: 'sending', reenter: true } },
+                on: { Ack: { guard: isCurrent, target: 'sending', reenter: true, actions: increment } },
+              },
+              done: {},
+            },
+          }),
+          receiver: machine({
+            context: { count: 0 },
+            initial: 'open',
+            states: {
+              open: {
+                on: {
+                  Data: {
+                    actions: [
+                      assign({ count: (args) => args.context.count + Number(isCurrent(args as never)) }),
+                      emit(({ event }) => ({
+                        type: 'Ack',
+                        to: 'sender',
+                        bit: (event as AnyEventObject).bit,
+                      })),
+                    ],
+                  },
+                  Close: 'closed',
+                },
+              },
+              closed: {},
+            },
+          }),
+        },
+        network: { order: 'fifo', ...network },
+        never: { twice: ({ sender, receiver }) => receiver?.context.count > sender?.context.count + 1 },
+        ...eventually(({ sender }) => sender?.value === 'done'),
+      });
+
+    it('is safe on a lossy link, and says that a full link drops messages', () => {
+      expect(checkBits({ capacity: 2 }).text).toMatch(/^SAFE.*holds at most 2 messages, and loses/s);
+    });
+
+    it('is a sample on a reliable link, with the advice to allow losses', () => {
+      expect(checkBits({ capacity: 2, loss: 0 }).text).toMatch(/^NO VIOLATION.*remove `loss: 0`/s);
+    });
+
+    it('is not safe if the messages of one step exceed the capacity', () => {
+      const closesLate = enqueueActions(({ context, enqueue }) => {
+        if (context.count === 2) enqueue(send('Close') as never);
+      });
+
+      expect([1, 2].map((capacity) => checkBits({ capacity }, [closesLate]).verdict)).toEqual([
+        'open',
+        'unsafe',
+      ]);
+    });
   });
 
   it('gives no verdict if every run reaches `until` first', () => {
@@ -412,6 +494,26 @@ describe('states are distinct if they differ in', () => {
 
     expect(found.verdict).toBe('unsafe');
   });
+});
+
+it('an excluded failure still occurs where the same logic has an `onError`', () => {
+  const order = setup({ actors: { post: fromPromise(async () => {}) } }).createMachine({
+    initial: 'logging',
+    states: {
+      logging: { invoke: { src: 'post', onDone: 'charging' } },
+      charging: { invoke: { src: 'post', onDone: 'paid', onError: 'unpaid' } },
+      paid: {},
+      unpaid: {},
+    },
+  });
+
+  const found = check({
+    actors: { order },
+    excluded: { order: ['post.error'] },
+    never: { 'it ships unpaid': (now) => now.order?.value === 'unpaid' },
+  });
+
+  expect(found.text).toMatch(/^UNSAFE. It happens that it ships unpaid/);
 });
 
 it('a condition that forgets to return gives no verdict', () => {

@@ -14,7 +14,10 @@ export class Obligation {
   readonly title: string;
   /** True if the first condition holds in some state. */
   readonly isTriggered: boolean;
-  /** True if the second condition holds in some state, together with the first or after it. */
+  /**
+   * True if the second condition holds within the bounds, together with the first or after it. It does not
+   * count if a fault makes it hold: a client that is never served also stops waiting when it crashes.
+   */
   readonly isEverMet: boolean;
   /**
    * True if a run may leave the bounds while the property is pending, or if it can become pending only beyond
@@ -53,7 +56,7 @@ export class Obligation {
     let isEverMet = pending.size < triggered.length;
     for (const node of pending) {
       for (const edge of node.edges) {
-        isEverMet ||= met.has(edge.target);
+        isEverMet ||= met.has(edge.target) && !edge.label.isFault;
         if (!this.staysPending(node, edge.step)) continue;
         pending.add(edge.target);
         if (sources.get(edge.target)?.push(node) === undefined) sources.set(edge.target, [node]);

@@ -41,6 +41,8 @@ export interface SearchLimits extends Limits {
   readonly quickStates?: number;
   /** True makes the search take every step in which a message is ignored. */
   readonly keepsDeadMessages?: boolean;
+  /** True makes a full FIFO link lose further messages, instead of ending the run. */
+  readonly dropsExcess?: boolean;
 }
 
 /** True if every run within the bounds that the system declares is covered. */
@@ -60,13 +62,19 @@ export function searchSystem(given: System, behaviour: Behaviour, limits: Search
   // Retries make FIFO queues infinite. What holds for any order of messages holds for FIFO links, too.
   const unordered = { ...given, network: { ...given.network, order: 'any' } } as const;
   const general = searchWithTimers(unordered, behaviour, limits);
-  return general.counterexample === null && isFinal(general) ? general : found;
+  if (general.counterexample === null && isFinal(general)) return general;
+  const { isLossy, hasOverflowed } = found.model.links;
+  if (!isLossy || !hasOverflowed || !isExhaustive(found)) return found;
+  // A lossy link may as well lose what exceeds its capacity, so no wait is cut off. A cycle refutes nothing
+  // here, because it may need such losses forever.
+  const dropping = searchWithTimers(given, behaviour, { ...limits, dropsExcess: true });
+  return dropping.counterexample === null && isExhaustive(dropping) ? dropping : found;
 }
 
 /** Zones multiply the states, so timers that fire in any order are tried first. That usually suffices. */
 function searchWithTimers(given: System, behaviour: Behaviour, limits: SearchLimits): SearchResult {
   const searchWith = (timing: Timing, symmetry: Symmetry) =>
-    search(modelOf(new ControlGraph(given, behaviour, symmetry), timing), limits);
+    search(modelOf(new ControlGraph(given, behaviour, symmetry), timing, limits), limits);
   const exactly = () => searchWith(given.clocks ?? 'perActor', noSymmetry(given)) as SearchResult;
   if (given.clocks !== undefined) return exactly();
   const found = withSymmetry(given, (symmetry) => searchWith('unordered', symmetry));
@@ -78,8 +86,8 @@ function searchWithTimers(given: System, behaviour: Behaviour, limits: SearchLim
   return isFinal(exact) || !isExhaustive(found) ? exact : found;
 }
 
-function modelOf(graph: ControlGraph, timing: Timing): Model {
-  const links = new Links(graph.given.network ?? {}, graph.steps);
+function modelOf(graph: ControlGraph, timing: Timing, { dropsExcess }: SearchLimits): Model {
+  const links = new Links(graph.given.network ?? {}, graph.steps, dropsExcess);
   return { graph, links, timing, zones: new Zones(timing, graph.starts) };
 }
 
@@ -140,7 +148,7 @@ const unfoldingFactor = 5;
 /** `searches` are tried in order as sources of runs. Only the last one need be complete. */
 function searchLiveness(model: Model, searches: readonly SafetyResult[], limits: Limits) {
   const { leadsTo } = model.graph.properties;
-  const unfolded = leadsTo.length === 0 ? null : unfold(model.graph, unfoldingFactor * limits.maxStates);
+  const unfolded = leadsTo.length === 0 ? null : unfold(model, unfoldingFactor * limits.maxStates);
   if (unfolded === null) {
     const undecided = leadsTo.map(({ trigger: { title } }) => ({ title, reason: 'limit' }) as const);
     return { counterexample: null, undecided };

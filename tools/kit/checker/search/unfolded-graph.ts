@@ -9,6 +9,7 @@ import { isOutcome } from '../outside-events.ts';
 import type { Control, ControlGraph, Move } from './control-graph.ts';
 import type { Edge, Label, Task } from './fair-cycles.ts';
 import type { Step } from './numbered-steps.ts';
+import type { Model } from './state-parts.ts';
 
 export interface ControlEdge extends Move, Edge<ControlNode> {
   readonly step: Step;
@@ -26,11 +27,11 @@ export interface ControlNode {
 export type UnfoldedGraph = ReadonlyMap<Control, ControlNode>;
 
 /** Null if it would have more than `maxNodes` nodes. */
-export function unfold(graph: ControlGraph, maxNodes: number): UnfoldedGraph | null {
+export function unfold({ graph, links }: Model, maxNodes: number): UnfoldedGraph | null {
   const { steps, symmetry } = graph;
   const nodes = new Map<Control, ControlNode>();
   const tasks = cached((local: number) => steps.enabledIn(local).flatMap((input) => tasksOf(graph, input)));
-  const labels = cached((step: Step) => labelOf(graph, step));
+  const labels = cached((step: Step) => ({ ...labelOf(graph, step), mayDrop: links.dropsExcess }));
   const faults = cached((step: Step) => ({ ...labels(step), isFault: true }));
   const nodeOf = (control: Control) =>
     getOrInsert(nodes, control, () => ({

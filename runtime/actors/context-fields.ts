@@ -25,7 +25,7 @@ function anything(): unknown {
   return value;
 }
 
-/** A function gets a made-up input, because no actor stores its own. If it rejects that, no field is known. */
+/** A function gets a made-up input, since no actor stores its own. If it rejects that, no field is known. */
 function fieldsOf({ config: { context } }: AnyStateMachine): readonly string[] {
   if (typeof context !== 'function')
     return Object.keys(context ?? {}).filter((field) => context[field] !== undefined);

@@ -1,12 +1,14 @@
 /** Finds out at which point of which history a running cluster is backed up. */
 
-import { RaftError } from '../../base/errors.ts';
+import { QueueFullError, RaftError } from '../../base/errors.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import type { HostTables } from '../../tables/host-tables.ts';
 import type { History } from '../cluster/history.ts';
 import { historyKeepers } from '../data-directory/history-keeper.ts';
 import { historyIn, readHistory } from '../data-directory/stored-history.ts';
+import { environmentOf } from '../system/system-environment.ts';
 import type { Mark } from './backup-headers.ts';
+import { MAX_ATTEMPTS, RETRY_MS } from './retries.ts';
 
 /**
  * The history of a group of `member`. The groups of a host get their ids at their first backup, because
@@ -15,10 +17,16 @@ import type { Mark } from './backup-headers.ts';
 export async function historyOfGroup(member: object, node: RaftNode): Promise<History | null> {
   const keeper = historyKeepers.get(member);
   if (member === node && keeper?.history != null) return keeper.history;
-  await keeper?.settle(node).catch((cause: unknown) => {
-    // A full disk must not prevent a backup. Without an id, it replaces no file that has one.
-    if (!(cause instanceof RaftError && node.status().diskIsFull)) throw cause;
-  });
+  const settle = async (attempt: number): Promise<unknown> =>
+    await keeper?.settle(node).catch(async (cause: unknown) => {
+      // A full disk must not prevent a backup. Without an id, it replaces no file that has one.
+      if (cause instanceof RaftError && node.status().diskIsFull) return;
+      // Nor must a leader that is busy for a moment.
+      if (!(cause instanceof QueueFullError) || attempt === MAX_ATTEMPTS) throw cause;
+      await new Promise<void>((resume) => environmentOf(member).clock.startTimer(attempt * RETRY_MS, resume));
+      await settle(attempt + 1);
+    });
+  await settle(1);
   return historyIn(await node.sharedStore.read(readHistory));
 }
 

@@ -47,3 +47,7 @@ it.each([
 ])('--life --seed %i passes: %s', async (seed) => {
   expect((await runFlags(`--life --seed ${seed}`)).failure).toBeNull();
 });
+
+it('a first backup waits for a leader whose queue is full', async () => {
+  expect((await runFlags('--deploys --restore --seed 170022')).failure).toBeNull();
+});

@@ -65,7 +65,7 @@ it('an action that two states share is not taken for what replaces it in one, an
 it('closures of one source are refused in one state, and not taken for each other elsewhere', () => {
   const mail = (text: string) => () => text;
   const [welcome] = inlineActionsOf(createMachine({ id: 'm', entry: mail('welcome') })).values();
-  const after = createMachine({ id: 'm', initial: 'a', states: { a: { entry: mail('goodbye') } } });
+  const after = createMachine({ id: 'm', exit: mail('goodbye') });
 
   expect(findInlineAction(after, welcome as NonNullable<typeof welcome>)).toBeUndefined();
   expect(obstaclesIn(createMachine({ id: 'm', entry: mail('one'), exit: mail('two') }))).toEqual([

@@ -418,3 +418,18 @@ it('an actor goes on after it has stopped the child of an active invoke', async 
 
   for (const type of ['look', 'look']) expect((await actors.send('a', { type })).children).toEqual({});
 });
+
+it('a stopped child keeps its name, so no running one goes with its invoke', async () => {
+  const cluster = await startCluster();
+  const on = { drop: { actions: stopChild('0.m') } };
+  const deploy = (version: number, ...names: string[]) => {
+    const invoke = names.map((systemId) => ({ src: 'child', systemId }));
+    return openActors(cluster, chart({ id: 'm', invoke, on }, { child: childWith({}) }), { version });
+  };
+  await deploy(1, 'reminder', 'payment').start('a');
+  await deploy(1, 'reminder', 'payment').send('a', { type: 'drop' });
+
+  const { children } = await deploy(2, 'payment').send('a', { type: 'look' });
+
+  expect(children['0.m'].systemId).toBe('payment');
+});

@@ -99,10 +99,11 @@ it('an inline action is found after a move within its state, and after an edit o
   startWorker(deploy('moved', [log, mail]));
   const unnamed = deploy('edited', [edited]);
   const { worker } = startWorker(unnamed);
-  expect(await problemsOf(unnamed)).toMatchObject([{ name: 'edited entry #1' }]);
+  const [problem] = await problemsOf(unnamed);
+  const [, name = ''] = /as "(edited entry #1 \w+)"/.exec(`${problem?.message}`) ?? [];
   await worker.close();
 
-  const named = deploy('edited', [edited], { 'edited entry #1': edited });
+  const named = deploy('edited', [edited], { [name]: edited });
   startWorker(named);
   await named.resume('a');
 

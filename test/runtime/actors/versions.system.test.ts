@@ -261,6 +261,22 @@ it('a deadline in the place of a reminder that has fired is refused, until migra
   await raised.waitFor('a', isDone);
 });
 
+it('a fee does not pass for the reminder whose delay it has taken', async () => {
+  const cluster = await startCluster();
+  const deploy = (remindDay: number, feeDay: number) => {
+    const after = {
+      [remindDay * DAY_MS]: { actions: assign({ isReminded: true }) },
+      [feeDay * DAY_MS]: { actions: assign({ fee: 5 }) },
+    };
+    return openActors(cluster, createMachine({ id: 'm', after } as never));
+  };
+  await deploy(3, 7).start('a');
+  await cluster.advance(4 * DAY_MS);
+  await deploy(3, 7).send('a', { type: 'touch' });
+
+  await expect(deploy(1, 3).getSnapshot('a')).rejects.toThrow('the chart has no place for');
+});
+
 it('a history of a state that was renamed is not dropped in silence', async () => {
   const cluster = await startCluster();
   const deploy = (name: string, version = 1, renamed = {}) => {

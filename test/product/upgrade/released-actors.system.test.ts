@@ -201,3 +201,16 @@ it('the older keys of an actor outlast the steps of the previous release, which 
   for (const key of ['0', 'new'])
     expect((await next.send('a', { type: 'add' }, { key })).context.count).toBe(151);
 });
+
+// 0.4.0 has stored every finished child like one whose invoke has no systemId.
+it('a finished child that was stored without its systemId goes on', async () => {
+  const cluster = await startCluster();
+  const child = createMachine({ initial: 'over', states: { over: { type: 'final' } } });
+  const orderWith = (more: object): AnyStateMachine =>
+    createMachine({ id: 'm', invoke: { src: 'child', ...more } } as never, { actors: { child } });
+  await released.openActors(cluster, orderWith({})).start('a');
+
+  const { children } = await openActors(cluster, orderWith({ systemId: 'own' })).send('a', { type: 'look' });
+
+  expect(children['0.m'].getSnapshot().status).toBe('done');
+});

@@ -205,26 +205,22 @@ describe.each([0, 1, 2])('at depth %i, actors from before and after a deploy', (
   });
 });
 
-// 0.4.0 has stored every finished child like one whose invoke has no systemId.
-it.each(['shared', undefined])(
-  'a removed child does not replace a finished one that was stored with the systemId %s',
-  async (systemId) => {
-    const cluster = await startCluster();
-    const deploy = (version: number, outerId: string | undefined, inner: object) => {
-      const invoke = { src: 'child', systemId: outerId, onDone: '.second' };
-      const on = { end: { actions: sendTo('0.m', { type: 'end' }) } };
-      const config = { id: 'm', invoke, on, initial: 'first', states: { first: {}, second: inner } };
-      return openActors(cluster, chart(config, { child: childWith({}) }), { version });
-    };
-    const before = deploy(1, systemId, { invoke: { src: 'child', systemId: 'shared' } });
-    await before.start('a');
-    await before.send('a', { type: 'end' });
+it('a removed child does not replace a finished one with its systemId', async () => {
+  const cluster = await startCluster();
+  const deploy = (version: number, inner: object) => {
+    const invoke = { src: 'child', systemId: 'shared', onDone: '.second' };
+    const on = { end: { actions: sendTo('0.m', { type: 'end' }) } };
+    const config = { id: 'm', invoke, on, initial: 'first', states: { first: {}, second: inner } };
+    return openActors(cluster, chart(config, { child: childWith({}) }), { version });
+  };
+  const before = deploy(1, { invoke: { src: 'child', systemId: 'shared' } });
+  await before.start('a');
+  await before.send('a', { type: 'end' });
 
-    const { value, children } = await deploy(2, 'shared', {}).send('a', { type: 'look' });
+  const { value, children } = await deploy(2, {}).send('a', { type: 'look' });
 
-    expect([value, children['0.m'].getSnapshot().status]).toEqual(['second', 'done']);
-  },
-);
+  expect([value, children['0.m'].getSnapshot().status]).toEqual(['second', 'done']);
+});
 
 describe('the advice of a refusal works for', () => {
   const timed = childWith({ after: { [DAY_MS]: 'ended' } });

@@ -10,3 +10,7 @@ const firstSeeds = Array.from({ length: byTier({ system: 1, long: 30 }) }, (_, a
 it.each(firstSeeds)('the edits from seed %i go on rightly, or are refused', async (seed) => {
   expect(await checkEdits(seed, COUNT)).toBeGreaterThan(COUNT / 2);
 });
+
+it('a finished child does not go on as the invoke that has taken its position: seed 257', async () => {
+  expect(await checkEdits(257, 1)).toBe(1);
+});

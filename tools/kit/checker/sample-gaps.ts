@@ -73,8 +73,8 @@ function gapsInLiveness({ model: { links }, obligations }: SearchResult): readon
     ? ['network.capacity', `Raise it. ${links.isLossy ? staysSample : allowLoss}`]
     : [
         '`until`',
-        'If reaching the bound is itself progress, as with a token or a sequence number, add it to the ' +
-          'second condition with ||.\n  Only if it counts retries, remove `until`, and cap that counter in ' +
+        'If reaching the bound is itself progress, as with a token, add it to the second condition with ||.' +
+          '\n  A counter that grows when the waiting actor times out is no progress.\n  Only if it counts retries, remove `until`, and cap that counter in ' +
           'the chart: Math.min(context.retries + 1, 3)',
       ];
   return obligations

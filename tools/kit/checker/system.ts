@@ -55,7 +55,7 @@ export interface System<All extends Actors = Actors> {
   readonly outside?: { readonly [Name in keyof All]?: readonly EventFromLogic<All[Name]>[] };
   /**
    * The types of the external events that are assumed never to occur, at an actor or at its children.
-   * 'charge.error' states that the promise `charge` never rejects.
+   * 'charge.error' states that the promise `charge` never rejects where it has no `onError`.
    */
   readonly excluded?: {
     readonly [Name in keyof All]?: readonly (EventFromLogic<All[Name]>['type'] | (string & {}))[];

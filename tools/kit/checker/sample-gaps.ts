@@ -74,7 +74,7 @@ function gapsInLiveness({ model: { links }, obligations }: SearchResult): readon
     : [
         '`until`',
         'If reaching the bound is itself progress, as with a token, add it to the second condition with ||.' +
-          '\n  A counter that grows when the waiting actor times out is no progress.\n  Only if it counts retries, remove `until`, and cap that counter in ' +
+          ' A counter that grows when the waiting actor times out is no progress.\n  Only if it counts retries, remove `until`, and cap that counter in ' +
           'the chart: Math.min(context.retries + 1, 3)',
       ];
   return obligations

@@ -80,6 +80,8 @@ export const maps = {
   turns: map<Turns>(),
   /** See `event-keys.ts`. */
   keys: map<0>(),
+  /** For each version of a chart, the fields of the contexts of each of its machines. */
+  shapes: map<string>(),
 };
 
 type ValueIn<Name extends keyof typeof maps> = NonNullable<ReturnType<(typeof maps)[Name]['get']>>;

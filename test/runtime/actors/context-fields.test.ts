@@ -1,0 +1,97 @@
+/** All contexts that one version of a chart has stored have the same shape, so `migrate` converts none twice. */
+
+import { expect, it } from 'vitest';
+import { type AnyStateMachine, createMachine } from 'xstate';
+import { type ActorsOptions, ChartChangedError, openActors } from '../../../runtime/entry-points/actors.ts';
+import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
+import { DAY_MS, startCluster, startWorker } from './opened-actors.ts';
+
+const PLACES = ['actor', 'named child', 'inline child'] as const;
+
+/** Each edit counts the amount in a smaller unit, and adds or removes a field. */
+type Edit = { readonly unit: number; readonly fields: object };
+
+/** The machine "bill" is the actor, or the child that it starts on `open`. */
+function chartOf(
+  place: (typeof PLACES)[number],
+  { unit, fields }: Edit,
+  isComputed = false,
+): AnyStateMachine {
+  const context = { amount: 5 * unit, ...fields };
+  const bill = createMachine({ id: 'bill', context: isComputed ? () => context : context });
+  if (place === 'actor') return bill;
+  const invoke = { id: 'bill', src: place === 'inline child' ? bill : 'bill' };
+  const states = { closed: { on: { open: 'open' } }, open: { invoke } };
+  return createMachine({ id: 'order', initial: 'closed', states } as never, { actors: { bill } });
+}
+
+function edited({ unit, fields }: Edit, random: SeededRandom): Edit {
+  const { fee, ...others } = fields as { fee?: number };
+  if (random.chance(0.5)) return { unit: 10 * unit, fields: { ...fields, [`in${unit}`]: true } };
+  return { unit, fields: fee === undefined ? { ...others, fee: 1 } : others };
+}
+
+/** `edits` has the edit that each version stands for, as the user remembers it. */
+function optionsFor(edits: readonly Edit[]): ActorsOptions {
+  const { unit, fields } = edits.at(-1) as Edit;
+  return {
+    version: edits.length,
+    migrate: ({ value, context }, { version, machineId }) => {
+      if (machineId !== 'bill') return { value, context };
+      const amount = (context.amount * unit) / (edits[version - 1] as Edit).unit;
+      return { value, context: { amount, ...fields } };
+    },
+  };
+}
+
+const seeds = Array.from({ length: 12 }, (_, at) => at + 1);
+
+it.each(seeds)(
+  'no amount changes if a deploy forgets the version until it is refused: seed %i',
+  async (seed) => {
+    const [cluster, random] = [await startCluster(), new SeededRandom(seed)];
+    const [place, isComputed] = [random.pick(PLACES), random.chance(0.5)];
+    const edits: Edit[] = [{ unit: 1, fields: {} }];
+    const ids: string[] = [];
+    let edit = edits[0] as Edit;
+    const amountOf = async (id: string) => {
+      const actors = openActors(cluster, chartOf(place, edit, isComputed), optionsFor(edits));
+      await actors.start(id);
+      const { context, children } = await actors.send(id, { type: 'open' });
+      return (children.bill?.getSnapshot().context ?? context).amount / edit.unit;
+    };
+    const followAdvice = (id: string) => (error: unknown) => {
+      expect(String(error)).toMatch(/^ChartChangedError.*Raise the option version/);
+      edits.push(edit);
+      return amountOf(id);
+    };
+
+    for (let deploy = 0; deploy < 6; deploy += 1) {
+      ids.push(`${deploy}`);
+      for (const id of [`${deploy}`, ...random.sample(ids)])
+        expect(await amountOf(id).catch(followAdvice(id)), `actor ${id}`).toBe(5);
+      edit = edited(edit, random);
+      if (random.chance(0.3)) edits.push(edit);
+    }
+  },
+);
+
+it('a start with other fields is refused without a trace, until no actor of the chart is left', async () => {
+  const cluster = await startCluster();
+  const before = openActors(cluster, chartOf('actor', { unit: 1, fields: {} }));
+  const after = openActors(cluster, chartOf('actor', { unit: 1, fields: { fee: 1 } }));
+  await before.start('a');
+
+  const refusal = await after.start('b').catch((error) => error);
+
+  expect(refusal).toBeInstanceOf(ChartChangedError);
+  expect(refusal.message).toContain('the fields ["amount"], and this process has ["amount","fee"]');
+  expect(await after.getSnapshot('b')).toBeUndefined();
+
+  await after.stop('a');
+  await cluster.advance(2 * DAY_MS);
+  startWorker(after);
+  await expect.poll(() => before.getSnapshot('a')).toBeUndefined();
+
+  expect((await after.start('b')).context).toEqual({ amount: 5, fee: 1 });
+});

@@ -63,23 +63,24 @@ function gapsInUndefined(given: System, second: SearchResult): readonly OpenReas
   ];
 }
 
-const staysSample = 'If every capacity is exceeded, this stays a sample, which --allow-sample accepts.';
-const allowLoss =
-  'If retries exceed every capacity, remove `loss: 0`, so that a full link may lose them. A protocol that ' +
-  'needs reliable links then stays a sample, which --allow-sample accepts.';
+const raiseCapacity =
+  'Raise it. If every capacity is exceeded, let the sender wait for a response before it sends a different ' +
+  'message, or accept a sample with --allow-sample.';
+const removeUntil =
+  'Remove `until`, and make the chart finite. Cap a counter of retries: Math.min(context.retries + 1, 3)\n' +
+  '    Or guard the external event that raises it: guard: ({ context }) => context.orders < 3\n' +
+  '    If it must grow, as a fencing token does, keep `until`, and check a wait that ends before the counter ' +
+  'grows, such as that for the end of a lease.';
 
-function gapsInLiveness({ model: { links }, obligations }: SearchResult): readonly OpenReason[] {
-  const [bound, fix] = links.hasOverflowed
-    ? ['network.capacity', `Raise it. ${links.isLossy ? staysSample : allowLoss}`]
-    : [
-        '`until`',
-        'If reaching the bound is itself progress, as with a token, add it to the second condition with ||.' +
-          ' A counter that grows when the waiting actor times out is no progress.\n  Only if it counts retries, remove `until`, and cap that counter in ' +
-          'the chart: Math.min(context.retries + 1, 3)',
-      ];
-  return obligations
-    .filter(({ isCutOff }) => isCutOff)
-    .map(({ title }) => ({ problem: `${bound} cuts off runs that may wait forever: ${title}.`, fix }));
+/** A run that exceeds the capacity may begin a wait with any of its messages, so it counts for every property. */
+export function gapsInLiveness({ model: { links }, obligations }: SearchResult): readonly OpenReason[] {
+  const cutOff = (bound: string, fix: string, some: typeof obligations) =>
+    some.map(({ title }) => ({ problem: `${bound} cuts off runs that may wait forever: ${title}.`, fix }));
+  const unfinished = obligations.filter(({ reachesUntil }) => reachesUntil);
+  return [
+    ...cutOff('`until`', removeUntil, unfinished),
+    ...cutOff('network.capacity', raiseCapacity, links.hasOverflowed ? obligations : []),
+  ];
 }
 
 /** Code that no step reaches does not count, because XState would not run it either. */

@@ -65,9 +65,6 @@ function networkBounds({ network = {} }: System, { model: { links } }: SearchRes
           "A duplicate directly follows its original. To let it arrive after later messages, use order: 'any'.",
         ]
       : []),
-    ...(links.dropsExcess
-      ? [`A link holds at most ${capacity} messages, and loses those sent while it is full.`]
-      : []),
     ...(links.hasOverflowed && capacity !== undefined
       ? [`Runs with more than ${capacity} messages in flight on one link were not explored.`]
       : []),
@@ -96,6 +93,7 @@ function livenessBounds({ model: { graph }, obligations }: SearchResult): readon
   if (obligations.length === 0) return [];
   return [
     '`leadsTo` assumes that faults stop, and that messages, timers and promises do not wait forever.',
+    ...(graph.hasEnded ? ['`leadsTo` covers only the waits that begin before `until` holds.'] : []),
     ...obligations
       .filter(({ synchrony }) => synchrony.wasAssumed)
       .map(

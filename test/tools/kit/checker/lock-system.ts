@@ -15,13 +15,10 @@ export const lock = system({
       now.server.context.written < before.server.context.written,
   },
   leadsTo: {
-    /**
-     * The server has no queue, so others may overtake ann until the bound is reached. The verdict is still
-     * not SAFE unless she gets the lock in some run.
-     */
-    'the lock is granted while a client waits': [
-      ({ ann }) => ann.matches('waiting'),
-      ({ ann, server }) => !ann.matches('waiting') || server.context.token > 2,
+    /** The server has no queue, so others may overtake a waiting client forever. But no holder blocks them. */
+    'a lock that is granted becomes free again': [
+      ({ server }) => server.matches('lent'),
+      ({ server }) => server.matches('free'),
     ],
   },
   until: ({ server }) => server.context.token > 2,

@@ -23,11 +23,17 @@ describe('a lock with leases', () => {
     const given = system({
       ...lock,
       actors: { ...lock.actors, ann: deaf, bob: deaf, eve: deaf },
+      leadsTo: {
+        'ann gets the lock': [
+          ({ ann }) => ann.matches('waiting'),
+          ({ ann, server }) => !ann.matches('waiting') || server.context.token > 2,
+        ],
+      },
     });
 
     const found = exploreSystem(given, limits);
 
-    expect(textOfExploration(given, found)).toMatch(/^OPEN.*Every run leaves the bounds/s);
+    expect(textOfExploration(given, found)).toMatch(/^NO VIOLATION.*`until` cuts off runs/s);
   });
 
   it('without the fencing check, a former holder overwrites a newer write, in 9 steps', () => {
@@ -56,27 +62,23 @@ describe('a lock with leases', () => {
     `);
   });
 
-  it('without lease expiry, a client waits forever after the holder crashes', () => {
+  it('without lease expiry, the lock stays taken after the holder crashes', () => {
     const given = system({ ...lock, actors: { ...lock.actors, server: patient } });
 
     const found = exploreSystem(given, limits);
 
     expect(steadily(textOfExploration(given, found))).toMatchInlineSnapshot(`
-      "UNSAFE. A liveness property is violated: the lock is granted while a client waits.
+      "UNSAFE. A liveness property is violated: a lock that is granted becomes free again.
 
-         step  server  ann     bob
-            1  │       ◆       │  Wanted  ⇒ waiting
-            2  │       │       ◆  Wanted  ⇒ waiting
-            3  │       │       ■  crashes and restarts  ⇒ idle
-            4  ◀───────┼───────┤  Acquire  ⇒ lent, holder bob, token 1
-               The cycle starts here.
-            5  │       ●       │  retry
-            6  ◀───────┤       │  Acquire  (ignored: The client will retry.)
+         step  server  ann
+            1  │       ◆  Wanted  ⇒ waiting
+            2  ◀───────┤  Acquire  ⇒ lent, holder ann, token 1
+            3  │       ■  crashes and restarts  ⇒ idle
 
-      Messages lost: Granted token 1 to bob.
-      This cycle can repeat forever. The last states:
-        server   lent, holder bob, token 1, written 0
-        ann      waiting, token 0
+      Messages lost: Granted token 1 to ann.
+      Nothing more has to happen. The last states:
+        server   lent, holder ann, token 1, written 0
+        ann      idle, token 0
         bob      idle, token 0
         eve      idle, token 0
 

@@ -350,8 +350,15 @@ describe('fairness', () => {
 
       expect(verdict).toBe('sampled');
       expect(text).toMatch(
-        /`until` cuts off runs that may wait forever: it gets there.*\n.*\|\|.*\n.*retries.*Math/,
+        /`until` cuts off runs that may wait forever: it gets there.*\n.*Remove `until`.*retries.*Math/,
       );
+    });
+
+    it('is not safe either if the bound is part of the second condition', () => {
+      const until: System['until'] = ({ sender }) => sender?.context.count > 3;
+      const lenient = eventually((now) => now.sender?.value === 'served' || until(now));
+
+      expect(check({ ...counting, ...lenient, until }).verdict).toBe('sampled');
     });
 
     it('advises `until` first, and finds the deadlock once the retries are capped', () => {
@@ -362,7 +369,39 @@ describe('fairness', () => {
     });
   });
 
-  it('is not safe if the capacity of a link cuts off a wait', () => {
+  it('is safe up to `until` if each wait ends before it, or once the external event is guarded', () => {
+    const buyer = (limit: number) =>
+      machine({
+        context: { count: 0 },
+        initial: 'idle',
+        states: {
+          idle: { on: { Buy: { guard: below(limit), target: 'paying', actions: increment } } },
+          paying: { after: { 10: 'idle' } },
+        },
+      });
+    const isPaying = (name: string) => (now: Parameters<NonNullable<System['until']>>[0]) =>
+      now[name]?.value === 'paying';
+    const checkOf = (actors: System['actors'], rest: Partial<System> = {}) =>
+      check({
+        actors,
+        outside: Object.fromEntries(Object.keys(actors).map((name) => [name, [{ type: 'Buy' }]])),
+        leadsTo: { pays: [isPaying('ann'), (now) => !isPaying('ann')(now)] },
+        ...rest,
+      });
+    const until: System['until'] = (now) => Object.values(now).some(({ context }) => context.count > 2);
+    const [endless, guarded] = [buyer(Infinity), buyer(3)];
+
+    expect(checkOf({ ann: endless }, { until }).text).toMatch(/^SAFE.*only the waits that begin before/s);
+    expect(checkOf({ ann: endless, bob: endless }, { until }).text).toMatch(
+      /^NO VIOLATION.*guard the external/s,
+    );
+    expect(checkOf({ ann: guarded, bob: guarded }).verdict).toBe('safe');
+  });
+
+  it.each([
+    ['cuts off a wait', 'sender'],
+    ['cuts off a run before the wait begins', 'receiver'],
+  ])('is not safe if the capacity of a link %s', (_, waiting) => {
     const sender = machine({
       initial: 'idle',
       states: {
@@ -371,12 +410,38 @@ describe('fairness', () => {
         large: { entry: [send('Second'), send('First')] },
       },
     });
+    const hasBegun: System['until'] = (now) => !['idle', 'empty'].includes(String(now[waiting]?.value));
     const withCapacity = (capacity: number) =>
       check({
         actors: { sender, receiver: ordered },
         outside: { sender: [{ type: 'Small' }, { type: 'Large' }] },
         network: { order: 'fifo', loss: 0, capacity },
-        leadsTo: { heard: [(now) => now.sender?.value !== 'idle', (now) => now.receiver?.value === 'half'] },
+        leadsTo: { heard: [hasBegun, (now) => now.receiver?.value === 'half'] },
+      }).verdict;
+
+    expect([withCapacity(1), withCapacity(2)]).toEqual(['sampled', 'unsafe']);
+  });
+
+  it('is not safe if a livelock needs more equal messages than the capacity', () => {
+    const burst = [send('First'), send('First')];
+    const sender = machine({
+      on: { Start: { guard: below(1), actions: [increment, ...burst] }, Reply: { actions: burst } },
+      context: { count: 0 },
+    });
+    const receiver = machine({
+      initial: 'even',
+      states: {
+        even: { on: { First: 'odd' }, after: { 10: 'done' } },
+        odd: { on: { First: { target: 'even', actions: send('Reply', 'sender') } }, after: { 10: 'done' } },
+        done: {},
+      },
+    });
+    const withCapacity = (capacity: number) =>
+      check({
+        actors: { sender, receiver },
+        outside: { sender: [{ type: 'Start' }] },
+        network: { order: 'fifo', loss: 0, capacity },
+        ...eventually((now) => now.receiver?.value === 'done'),
       }).verdict;
 
     expect([withCapacity(1), withCapacity(2)]).toEqual(['sampled', 'unsafe']);
@@ -433,12 +498,11 @@ describe('fairness', () => {
         ...eventually(({ sender }) => sender?.value === 'done'),
       });
 
-    it('is safe on a lossy link, and says that a full link drops messages', () => {
-      expect(checkBits({ capacity: 2 }).text).toMatch(/^SAFE.*holds at most 2 messages, and loses/s);
-    });
+    it.each([{}, { loss: 0 }])('is safe on a link with %j, whatever its capacity', (network) => {
+      const { verdict, text } = checkBits({ ...network, capacity: 2 });
 
-    it('is a sample on a reliable link, with the advice to allow losses', () => {
-      expect(checkBits({ capacity: 2, loss: 0 }).text).toMatch(/^NO VIOLATION.*remove `loss: 0`/s);
+      expect(verdict).toBe('safe');
+      expect(text).not.toContain('2 messages');
     });
 
     it('is not safe if the messages of one step exceed the capacity', () => {
@@ -447,13 +511,13 @@ describe('fairness', () => {
       });
 
       expect([1, 2].map((capacity) => checkBits({ capacity }, [closesLate]).verdict)).toEqual([
-        'open',
+        'sampled',
         'unsafe',
       ]);
     });
   });
 
-  it('gives no verdict if every run reaches `until` first', () => {
+  it('is a sample if every run reaches `until` first', () => {
     const spinner = machine({
       context: { count: 0 },
       initial: 'trying',
@@ -466,8 +530,8 @@ describe('fairness', () => {
       ...eventually(() => false),
     });
 
-    expect(found.verdict).toBe('open');
-    expect(found.text).toContain('Every run leaves the bounds before the second condition holds');
+    expect(found.verdict).toBe('sampled');
+    expect(found.text).toContain('`until` cuts off runs that may wait forever');
   });
 });
 

@@ -33,8 +33,6 @@ export interface Control extends ControlData {
   readonly number: number;
   /** The transitions that a search has taken from here. */
   readonly transitions: Map<number, Transition>;
-  /** The inputs whose step from here has left the bounds: `until`, or the capacity of a link. */
-  readonly exits: Set<number>;
   orbit: Orbit | null;
 }
 
@@ -241,7 +239,7 @@ export class ControlGraph {
     if (known !== undefined) return known;
     const { locals, agreed, crashes, duplicates, recovering } = data;
     const number = this.#controls.size;
-    const explored = { transitions: new Map(), exits: new Set<number>(), orbit: null };
+    const explored = { transitions: new Map(), orbit: null };
     const control = { locals, agreed, crashes, duplicates, recovering, number, ...explored };
     this.#controls.set(key, control);
     return control;

@@ -9,8 +9,6 @@ export interface Label {
   readonly done: readonly Task[];
   readonly delivered: number | null;
   readonly sent: readonly number[];
-  /** True if a full link may drop what the step sends. That is no fault, so it may happen forever. */
-  readonly mayDrop?: boolean;
   /** A fair run has only finitely many faults, so a cycle has none. */
   readonly isFault: boolean;
 }
@@ -72,11 +70,10 @@ function neglected(nodes: readonly { readonly tasks: readonly Task[] }[], labels
 /** Without faults, a message is delivered infinitely often if and only if it is sent infinitely often. */
 function unbalanced(labels: readonly Label[]) {
   const sent = new Set(labels.flatMap((label) => label.sent));
-  const due = labels.flatMap((label) => (label.mayDrop ? [] : label.sent));
   const delivered = new Set(labels.flatMap((label) => label.delivered ?? []));
   return {
     unsent: new Set([...delivered].filter((message) => !sent.has(message))),
-    undelivered: new Set(due.filter((message) => !delivered.has(message))),
+    undelivered: new Set([...sent].filter((message) => !delivered.has(message))),
   };
 }
 

@@ -34,17 +34,17 @@ const ascending = (one: number, other: number) => one - other;
 export class Links {
   readonly isFifo: boolean;
   readonly isLossy: boolean;
-  /** True if a full link loses what is sent to it. Otherwise such a step is left out. */
-  readonly dropsExcess: boolean;
   /** True if a step was left out because it would exceed the capacity of a link. */
   hasOverflowed = false;
   readonly #capacity: number;
+  /** True if equal messages that follow each other on a FIFO link are kept as one. */
+  readonly #mergesRepeats: boolean;
   readonly #steps: Steps;
 
-  constructor({ order, loss, capacity = defaultCapacity }: Network, steps: Steps, dropsExcess = false) {
+  constructor({ order, loss, capacity = defaultCapacity }: Network, steps: Steps, mergesRepeats = false) {
     this.isFifo = order === 'fifo';
     this.isLossy = loss !== 0;
-    this.dropsExcess = dropsExcess;
+    this.#mergesRepeats = mergesRepeats;
     this.#capacity = capacity;
     this.#steps = steps;
   }
@@ -96,12 +96,11 @@ export class Links {
   with(inFlight: InFlight, sent: readonly number[]): InFlight | null {
     if (sent.length === 0) return inFlight;
     const added = sent.filter((message) => !inFlight.includes(manyOf(message))).map(copyOf);
-    const all = this.#arranged(inFlight.concat(added));
+    const queued = this.#arranged(inFlight.concat(added));
+    const all = this.#mergesRepeats ? queued.filter((entry, at) => entry !== queued[at - 1]) : queued;
     const fits = (entry: number, at: number, entries: InFlight) =>
       at < this.#capacity || this.#groupOf(entries[at - this.#capacity] as number) !== this.#groupOf(entry);
     if (!this.isFifo || all.every(fits)) return all;
-    // A message that does not even fit on an empty link would be lost in every run, and its effects unseen.
-    if (this.dropsExcess && this.#arranged(added).every(fits)) return all.filter(fits);
     this.hasOverflowed = true;
     return null;
   }

@@ -15,15 +15,10 @@ export class Obligation {
   /** True if the first condition holds in some state. */
   readonly isTriggered: boolean;
   /**
-   * True if the second condition holds within the bounds, together with the first or after it. It does not
-   * count if a fault makes it hold: a client that is never served also stops waiting when it crashes.
+   * True if a run may reach `until` while the property is pending, or if it can become pending only there. It
+   * does not matter whether the second condition holds at the bound, which may be all that makes it hold.
    */
-  readonly isEverMet: boolean;
-  /**
-   * True if a run may leave the bounds while the property is pending, or if it can become pending only beyond
-   * them. An endless wait may be just what lies there, as when a counter of retries reaches `until`.
-   */
-  readonly isCutOff: boolean;
+  readonly reachesUntil: boolean;
   /** True if a violation may begin within a step, where the search for a cycle does not start. */
   readonly mayFailMidStep: boolean;
   /** The indexes of the actors whose restart has cancelled the pending property. */
@@ -53,10 +48,8 @@ export class Obligation {
     );
     const pending = new Set(triggered.filter((node) => !met.has(node)));
     const sources = new Map<ControlNode, ControlNode[]>();
-    let isEverMet = pending.size < triggered.length;
     for (const node of pending) {
       for (const edge of node.edges) {
-        isEverMet ||= met.has(edge.target) && !edge.label.isFault;
         if (!this.staysPending(node, edge.step)) continue;
         pending.add(edge.target);
         if (sources.get(edge.target)?.push(node) === undefined) sources.set(edge.target, [node]);
@@ -66,19 +59,10 @@ export class Obligation {
     const suspects = new Set(components.flatMap((component) => [...component.keys()]));
     for (const node of suspects) for (const source of sources.get(node) ?? []) suspects.add(source);
     this.isTriggered = triggered.length > 0;
-    this.isEverMet = isEverMet;
-    this.isCutOff = [...graph.values()].some(
-      (node) => node.exits.size > 0 && (!this.isTriggered || this.#leavesBounds(node, pending)),
-    );
+    this.reachesUntil = [...(this.isTriggered ? pending : graph.values())].some((node) => node.reachesUntil);
     this.mayFailMidStep = [...midStep].some((node) => suspects.has(node) && !this.becomesPending(node));
     this.suspects = suspects;
     this.synchrony = new Synchrony(controls, suspects);
-  }
-
-  /** A wait that begins where `until` holds does not count: like all later ones, it lies beyond the bound. */
-  #leavesBounds(node: ControlNode, pending: ReadonlySet<ControlNode>): boolean {
-    if (pending.has(node)) return [...node.exits].some((step) => this.staysPending(node, step));
-    return node.edges.some(({ step, target }) => node.exits.has(step) && this.becomesPending(target));
   }
 
   /** The states that follow a step within which the property has become pending. */

@@ -122,8 +122,8 @@ export class SafetySearch {
     const isIdle = control === source.control && zone === source.zone && step.sent.length === 0;
     if (isIdle && (!links.isFifo || rest === source.inFlight)) return;
     const all = control === null ? null : links.with(rest, step.sent);
-    if (control === null || all === null) source.control.exits.add(move.input);
-    else this.#reach({ control, inFlight: this.#dead?.withoutDead(control, all) ?? all, zone }, source, move);
+    if (control === null || all === null) return;
+    this.#reach({ control, inFlight: this.#dead?.withoutDead(control, all) ?? all, zone }, source, move);
   }
 
   #reach(found: State, parent: Reached | null, move: Move | null): void {

@@ -41,8 +41,8 @@ export interface SearchLimits extends Limits {
   readonly quickStates?: number;
   /** True makes the search take every step in which a message is ignored. */
   readonly keepsDeadMessages?: boolean;
-  /** True makes a full FIFO link lose further messages, instead of ending the run. */
-  readonly dropsExcess?: boolean;
+  /** True keeps equal messages that follow each other on a FIFO link as one. */
+  readonly mergesRepeats?: boolean;
 }
 
 /** True if every run within the bounds that the system declares is covered. */
@@ -54,7 +54,8 @@ export function isExhaustive({ model, waiting, undecided }: SearchResult): boole
 /** True if a more general or a more precise search cannot improve on the result. */
 const isFinal = (found: SearchResult) =>
   found.counterexample !== null ||
-  (isExhaustive(found) && !found.obligations.some(({ isCutOff }) => isCutOff));
+  (isExhaustive(found) &&
+    found.obligations.every(({ reachesUntil }) => !reachesUntil && !found.model.links.hasOverflowed));
 
 export function searchSystem(given: System, behaviour: Behaviour, limits: SearchLimits): SearchResult {
   const found = searchWithTimers(given, behaviour, limits);
@@ -63,12 +64,14 @@ export function searchSystem(given: System, behaviour: Behaviour, limits: Search
   const unordered = { ...given, network: { ...given.network, order: 'any' } } as const;
   const general = searchWithTimers(unordered, behaviour, limits);
   if (general.counterexample === null && isFinal(general)) return general;
-  const { isLossy, hasOverflowed } = found.model.links;
-  if (!isLossy || !hasOverflowed || !isExhaustive(found)) return found;
-  // A lossy link may as well lose what exceeds its capacity, so no wait is cut off. A cycle refutes nothing
-  // here, because it may need such losses forever.
-  const dropping = searchWithTimers(given, behaviour, { ...limits, dropsExcess: true });
-  return dropping.counterexample === null && isExhaustive(dropping) ? dropping : found;
+  if (!found.model.links.hasOverflowed || !isExhaustive(found)) return found;
+  // A message that may be duplicated at will stands for any number of retries, so this only adds runs, too.
+  // The search for a lasso takes a duplicate for a fault, so only the control graph can prove `leadsTo` here.
+  const repeating = { ...given, network: { ...given.network, duplicates: Number.POSITIVE_INFINITY } };
+  const merged = searchWithTimers(repeating, behaviour, { ...limits, mergesRepeats: true });
+  const isProved =
+    merged.counterexample === null && merged.obligations.every(({ suspects }) => suspects.size === 0);
+  return isProved && isFinal(merged) ? merged : found;
 }
 
 /** Zones multiply the states, so timers that fire in any order are tried first. That usually suffices. */
@@ -86,8 +89,8 @@ function searchWithTimers(given: System, behaviour: Behaviour, limits: SearchLim
   return isFinal(exact) || !isExhaustive(found) ? exact : found;
 }
 
-function modelOf(graph: ControlGraph, timing: Timing, { dropsExcess }: SearchLimits): Model {
-  const links = new Links(graph.given.network ?? {}, graph.steps, dropsExcess);
+function modelOf(graph: ControlGraph, timing: Timing, { mergesRepeats }: SearchLimits): Model {
+  const links = new Links(graph.given.network ?? {}, graph.steps, mergesRepeats);
   return { graph, links, timing, zones: new Zones(timing, graph.starts) };
 }
 

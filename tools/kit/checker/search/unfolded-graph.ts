@@ -18,8 +18,8 @@ export interface ControlEdge extends Move, Edge<ControlNode> {
 export interface ControlNode {
   readonly control: Control;
   readonly edges: ControlEdge[];
-  /** The steps from here that have left the bounds. */
-  readonly exits: Set<Step>;
+  /** True if a step from here leads to a state in which `until` holds. */
+  reachesUntil: boolean;
   /** The running timers, the pending promises and the pending restarts. */
   readonly tasks: readonly Task[];
 }
@@ -27,25 +27,26 @@ export interface ControlNode {
 export type UnfoldedGraph = ReadonlyMap<Control, ControlNode>;
 
 /** Null if it would have more than `maxNodes` nodes. */
-export function unfold({ graph, links }: Model, maxNodes: number): UnfoldedGraph | null {
+export function unfold({ graph }: Model, maxNodes: number): UnfoldedGraph | null {
   const { steps, symmetry } = graph;
   const nodes = new Map<Control, ControlNode>();
   const tasks = cached((local: number) => steps.enabledIn(local).flatMap((input) => tasksOf(graph, input)));
-  const labels = cached((step: Step) => ({ ...labelOf(graph, step), mayDrop: links.dropsExcess }));
+  const labels = cached((step: Step) => labelOf(graph, step));
   const faults = cached((step: Step) => ({ ...labels(step), isFault: true }));
   const nodeOf = (control: Control) =>
     getOrInsert(nodes, control, () => ({
       control,
       edges: [],
-      exits: new Set<Step>(),
+      reachesUntil: false,
       tasks: control.locals.flatMap(tasks),
     }));
   const addEdges = (control: Control, permutation: number, renamed: (control: Control) => ControlNode) => {
-    const { edges, exits, control: source } = renamed(control);
+    const node = renamed(control);
+    const { edges, control: source } = node;
     for (const { kind, input: original, target } of control.transitions.values()) {
       const input = steps.inputs.renamed(original, permutation);
       const step = steps.of(source.locals[steps.actorOf(input)] as number, input);
-      if (control.exits.has(original)) exits.add(step);
+      node.reachesUntil ||= target === null;
       if (target === null || edges.some((edge) => edge.input === input && edge.kind === kind)) continue;
       const label = kind === 'duplicate' ? faults(step) : labels(step);
       edges.push({ kind, input, step, label, target: renamed(target) });

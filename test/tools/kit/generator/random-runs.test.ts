@@ -36,11 +36,15 @@ function tick(): boolean {
 }
 
 function generatedActor(machine: unknown, send: (event: Stamped) => void, options: Settings<State> = {}) {
-  const chart = chartOf<State, { type: string }, Stamped, undefined>(machine);
+  const chart = chartOf<State, { type: string }, Stamped, undefined>(machine, { disk: ['stamp'] });
   const actor = createActor(chart, { ...options, system: { peer: { send }, parent: { send } } });
   actor.on('*', send);
   return actor;
 }
+
+/** A machine has its stamp in its context, and other children in their input. */
+const stampIn = ({ context, input }: Partial<State> & { input?: number } = {}) =>
+  context?.stamp ?? input ?? -1;
 
 /** The disk, and all that is outside the actor. */
 class World implements Observer {
@@ -51,6 +55,8 @@ class World implements Observer {
   /** The stamps of the steps whose children were stopped before those steps were saved. */
   readonly earlyStops: number[] = [];
   readonly #leftAt = new Map<number, number>();
+  /** The references that the code has got, and the last stamp that a subscriber of each was told. */
+  readonly references = new Map<xstate.AnyActorRef, number>();
   saving: ((succeeds: boolean) => void) | undefined;
   saved = -1;
   hasFailed = false;
@@ -87,6 +93,38 @@ class World implements Observer {
     if (child !== expected) this.violations.push(`the result of ${child} was taken for that of ${expected}`);
   }
 
+  reached(actor: xstate.AnyActorRef): void {
+    if (this.references.has(actor)) return;
+    this.references.set(actor, stampIn(actor.getSnapshot()));
+    actor.subscribe({
+      next: (snapshot) => this.references.set(actor, this.see('subscribe', snapshot)),
+      error: () => {},
+    });
+    if (actor._parent?.system === actor.system) this.reached(actor._parent);
+    this.look();
+  }
+
+  /** Reads all that the references lead to, as their code might after an `await`. */
+  look(): void {
+    for (const actor of this.references.keys()) {
+      const snapshot = actor.getSnapshot();
+      this.see('getSnapshot', snapshot);
+      this.see('getPersistedSnapshot', actor.getPersistedSnapshot());
+      this.see('the context', snapshot.context?.spawned?.getSnapshot());
+      const child = actor.system.get('child');
+      this.see('system.get', child?.getSnapshot());
+      const invoked = snapshot.children?.child;
+      if (invoked?.getSnapshot().status === 'active' && invoked !== child)
+        this.violations.push('system.get shows another step than the snapshot');
+    }
+  }
+
+  see(way: string, snapshot: object | undefined): number {
+    const stamp = stampIn(snapshot);
+    if (stamp > this.saved) this.violations.push(`${way} shows ${stamp} while ${this.saved} is on disk`);
+    return stamp;
+  }
+
   started(child: number): void {
     if (this.heard.includes(child)) this.violations.push(`${child} has started twice`);
     this.received(child);
@@ -111,6 +149,8 @@ async function runWithSave(seed: number): Promise<string> {
   const actor = generatedActor(stampedChart(random, world), ({ stamp }) => world.received(stamp), {
     save: world.save,
   });
+  const look = () => world.see('the actor', actor.getSnapshot());
+  actor.on('*', () => void Promise.resolve(look()).then(look));
   const settle = async (succeeds: boolean) => {
     world.saving?.(succeeds);
     await setImmediate();
@@ -122,6 +162,7 @@ async function runWithSave(seed: number): Promise<string> {
     if (choice < 1) actor.send({ type: events[random.below(events.length)] as string });
     else if (choice < 4) hasThrown = tick() || hasThrown;
     else await settle(random.below(60) > 0);
+    world.look();
   }
   const earlyStops = [...world.earlyStops];
   if (!world.hasFailed && !hasThrown) actor.stop();
@@ -140,6 +181,11 @@ async function runWithSave(seed: number): Promise<string> {
     children: [],
     timers: 0,
   });
+  for (const [reference, told] of world.references) {
+    const { status, context } = reference.getSnapshot();
+    expect(status, title).not.toBe('active');
+    if (context !== undefined) expect(told, title).toBe(context.stamp);
+  }
   // An actor that fails stops its children at once, as a crash would.
   if (world.hasFailed) return 'failed';
   if (hasThrown) return 'thrown';

@@ -23,6 +23,9 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
+/** Unlike `getSnapshot()`, this includes the steps that are not saved yet. */
+const latestOf = (actor: unknown) => xstate.Actor.prototype.getSnapshot.call(actor);
+
 /** What the test does to a run. A timer goes by its delay, and work by the order of its start. */
 type Input =
   | { readonly kind: 'event'; readonly type: string }
@@ -72,19 +75,26 @@ class World implements Outside {
 /** The generated actor, on a disk whose writes end when the test says so. */
 class SavingRun extends World {
   readonly actor;
+  readonly root: unknown;
   disk: Disk;
   /** The write in progress. A crash may or may not lose it. */
   writing: { readonly disk: Disk; readonly finish: () => void } | undefined;
   readonly #follow: (input: Input) => void;
 
   /** `follow` gives each input to the other run, before this one gets it. */
-  constructor(machineIn: (world: World) => unknown, disk: Disk, follow: (input: Input) => void) {
+  constructor(
+    machineIn: (world: World) => xstate.AnyStateMachine,
+    disk: Disk,
+    follow: (input: Input) => void,
+  ) {
     super();
     this.disk = disk;
     this.#follow = follow;
     vi.stubGlobal('setTimeout', this.clock.setTimeout);
     vi.stubGlobal('clearTimeout', this.clock.clearTimeout);
-    const chart = chartOf<State, { type: string }, { type: string }, Disk>(machineIn(this));
+    const machine = machineIn(this);
+    const firstStep = vi.spyOn(machine, 'getInitialSnapshot');
+    const chart = chartOf<State, { type: string }, { type: string }, Disk>(machine, { disk: ['seen'] });
     const save = ({ seen = 0 }: Disk) =>
       new Promise<void>((finish) => {
         this.writing = { disk: { seen }, finish };
@@ -96,6 +106,7 @@ class SavingRun extends World {
       if (number % 2 === 0 && this.effects.length < 200) this.#give({ kind: 'respond', work, number });
     };
     this.actor.start();
+    this.root = firstStep.mock.calls[0]?.[0].self;
   }
 
   async takeStep(random: SeededRandom, slowness: number): Promise<void> {
@@ -174,7 +185,7 @@ function checkedStep(runner: ActorRunner, state: ActorState, input: Input): Acto
   }
   const { kind, self } = input.work;
   const isEvent = kind === 'callback' || (kind === 'events' && input.kind !== 'fail');
-  const isActive = (actor?: xstate.AnyActorRef) => actor?.getSnapshot().status === 'active';
+  const isActive = (actor?: xstate.AnyActorRef) => actor && latestOf(actor).status === 'active';
   if (!isActive(self._parent) || !(isActive(self) || input.kind === 'respond')) return state;
   const addressOf = (actor?: xstate.AnyActorRef) =>
     state.children.find(({ id, status }) => id === actor?.id && status === 'active')?.address;
@@ -203,7 +214,7 @@ async function compareWithChecker(seed: number): Promise<void> {
       // A crash at this point would restart the actor from here.
       disk = saving.writing?.disk ?? saving.disk;
       expect(visited, title).toContain(disk.seen);
-      expect(saving.actor.getSnapshot()?.context.seen, title).toBe(state.context.seen);
+      expect(latestOf(saving.root).context.seen, title).toBe(state.context.seen);
       await saving.takeStep(random, 0.5);
     }
   }

@@ -1,6 +1,6 @@
 /** The `actors` option of `createActor`. */
 
-import type { AnyActorLogic, AnyEventObject, AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyActorLogic, AnyActorRef, AnyEventObject, AnyStateMachine, AnyStateNode } from 'xstate';
 import * as xstate from 'xstate';
 import type { Receiver } from './chart.ts';
 
@@ -35,6 +35,11 @@ export function withActors(machine: AnyStateMachine, given: Actors = {}): AnySta
   return xstate.createMachine(configOf(root) as never, implementations as never);
 }
 
+/** XState's private method through which every event passes. `source` is undefined for `actor.send()`. */
+export interface Relaying {
+  _relay(source: AnyActorRef | undefined, target: AnyActorRef, event: AnyEventObject): void;
+}
+
 /** The event by which a plain function's actor learns that its promise has settled. */
 export const SETTLED = 'raftchart.settled';
 
@@ -42,11 +47,15 @@ export const SETTLED = 'raftchart.settled';
 function logicOf(work: Actors[string]): AnyActorLogic {
   if (typeof work !== 'function') return work as AnyActorLogic;
   const callback: AnyActorLogic = xstate.fromCallback<AnyEventObject>(
-    ({ input, self, sendBack, receive }) => {
+    ({ input, self, system, sendBack, receive }) => {
       const controller = new AbortController();
-      const isActive = () => self.getSnapshot().status === 'active';
-      const settle = (outcome: object) => isActive() && self.send({ type: SETTLED, outcome });
-      const send = (event: object) => isActive() && sendBack(event as never);
+      let isSettled = false;
+      const settle = (outcome: object) => {
+        isSettled = true;
+        // As a promise does. The event has a source, so it is dropped if the chart has stopped this actor.
+        (system as unknown as Relaying)._relay(self, self, { type: SETTLED, outcome });
+      };
+      const send = (event: object) => isSettled || sendBack(event as never);
       const result = work(input as never, { send, receive: receive as never, signal: controller.signal });
       if (result && typeof result !== 'function')
         Promise.resolve(result).then(

@@ -3,17 +3,21 @@
  * of the actor then send each other. They run at once. Only what leaves them waits until the step is saved.
  */
 
-import type { AnyActorLogic, AnyActorRef, AnyActorScope, EventObject, Snapshot } from 'xstate';
+import type { AnyActorLogic, AnyActorRef, AnyActorScope, EventObject, Observer, Snapshot } from 'xstate';
+import * as xstate from 'xstate';
 import { SETTLED } from './child-logic.ts';
 import type { Definition } from './plain-state.ts';
 
 /** The members of XState's `Actor` that its types hide. */
 export type LiveActor = AnyActorRef & {
   logic: AnyActorLogic;
+  readonly options: { readonly systemId?: string; readonly syncSnapshot?: boolean };
   readonly _actorScope: AnyActorScope;
   /** Every event reaches an actor through this, also one from another system of XState. */
   _send(event: EventObject): void;
   _stop(): void;
+  /** Added by `adopt`. Unlike `getSnapshot`, it includes steps that are not saved yet. */
+  getLatest?(): Snapshot<unknown>;
 };
 
 interface Step {
@@ -22,8 +26,8 @@ interface Step {
   hasThrown?: boolean;
   /** True if an action of the step has stopped the actor. */
   isLast?: boolean;
-  /** For each machine that has a custom action in the step, its snapshot at the end of the step. */
-  readonly snapshots: Map<LiveActor, unknown>;
+  /** The actors that the step has reached. */
+  readonly actors: Set<LiveActor>;
   readonly effects: { readonly run: () => void; readonly isCleanup: boolean }[];
 }
 
@@ -32,6 +36,9 @@ export class SavedSteps {
   /** Undefined if `save` gets the whole context. */
   readonly #disk: readonly string[] | undefined;
   readonly #stopActor: () => void;
+  /** What references show outside a step: the snapshots and the system ids as of the latest saved one. */
+  readonly #snapshots = new WeakMap<LiveActor, Snapshot<unknown>>();
+  readonly #registry = new Map<string, AnyActorRef>();
   #root: LiveActor | undefined;
   #current: Step | undefined;
   /** The saved step whose effects are running. */
@@ -52,22 +59,46 @@ export class SavedSteps {
     return this.#current !== undefined;
   }
 
+  get isReleasing(): boolean {
+    return this.#releasing !== undefined;
+  }
+
   /** Runs the code as a step, or as part of the one in progress. */
   run(code: (step: Step) => void): void {
     if (this.#current !== undefined) return code(this.#current);
-    const step: Step = { effects: [], snapshots: new Map() };
+    const step: Step = { effects: [], actors: new Set() };
+    let show: (isLost: boolean) => void;
     this.#current = step;
     try {
       code(step);
-      for (const actor of step.snapshots.keys()) step.snapshots.set(actor, actor.getSnapshot());
+      show = this.#capture(step);
     } finally {
       this.#current = undefined;
     }
-    if (step.context === undefined && step.effects.length === 0) return;
+    if (step.actors.size === 0 && step.effects.length === 0) return;
     this.#waiting += 1;
     // This lets `stop()` end the children before it returns, as a program that is about to exit needs.
-    if (step.context === undefined && this.#waiting === 1) void this.#release(step);
-    else this.#queue = this.#queue.then(() => this.#release(step));
+    if (step.context === undefined && this.#waiting === 1) void this.#release(step, show);
+    else this.#queue = this.#queue.then(() => this.#release(step, show));
+  }
+
+  /** Records how the step has left its actors. Returns the function that lets references show that. */
+  #capture({ actors }: Step): (isLost: boolean) => void {
+    const views = [...actors].map((actor) => {
+      const [snapshot, id] = [actor.getSnapshot(), actor.options.systemId];
+      // A new actor has nothing older to show. Only the caller of `start` or `send` can reach it this early.
+      if (!this.#snapshots.has(actor)) this.#snapshots.set(actor, snapshot);
+      return { actor, snapshot, id, registered: id && actor.system.get(id) };
+    });
+    return (isLost) => {
+      for (const { actor, snapshot, id, registered } of views) {
+        // A lost step ends the actor, and code that polls its status must learn of that.
+        this.#snapshots.set(actor, isLost ? { ...actor.getSnapshot(), status: 'stopped' } : snapshot);
+        if (id === undefined || isLost) continue;
+        if (registered) this.#registry.set(id, registered);
+        else this.#registry.delete(id);
+      }
+    };
   }
 
   /**
@@ -83,7 +114,7 @@ export class SavedSteps {
     if (this.#releasing !== undefined) this.#releasing.isLast = true;
   }
 
-  async #release(step: Step): Promise<void> {
+  async #release(step: Step, show: (isLost: boolean) => void): Promise<void> {
     const { context, hasThrown = false, effects } = step;
     // A step that has thrown has ended halfway, so it is lost, as in a crash.
     const isLost = () => hasThrown || this.#isDiscarding;
@@ -93,6 +124,7 @@ export class SavedSteps {
       this.#isDiscarding = true;
       this.#stopWith(error);
     }
+    show(isLost());
     this.#releasing = step;
     for (const { run, isCleanup } of effects)
       try {
@@ -101,7 +133,7 @@ export class SavedSteps {
         this.#stopWith(error);
       }
     this.#releasing = undefined;
-    this.#isDiscarding ||= step.isLast === true;
+    this.#isDiscarding ||= hasThrown || step.isLast === true;
     this.#waiting -= 1;
   }
 
@@ -113,12 +145,15 @@ export class SavedSteps {
   /** Must be called for each actor of the tree before it starts, and first for the root. */
   adopt(actor: LiveActor): void {
     this.#root ??= actor;
-    const [send, on] = [actor._send.bind(actor), actor.on.bind(actor)];
-    actor._send = (event) => this.run(() => send(event));
-    actor.on = (type, listen) => on(type, (event) => this.hold(() => listen(event)));
-    const latest = actor.getSnapshot.bind(actor);
-    // Later steps are not saved yet, so an action must not reveal them.
-    actor.getSnapshot = () => (!this.isInStep && this.#releasing?.snapshots.get(actor)) || latest();
+    for (const name of ['start', '_send', '_stop'] as const) {
+      const method: (event: EventObject) => void = actor[name].bind(actor);
+      actor[name] = (event?: EventObject) => {
+        this.run(({ actors }) => actors.add(actor) && method(event as EventObject));
+        return actor;
+      };
+    }
+    this.#hideUnsavedSteps(actor);
+    this.#holdObservers(actor);
     const { _actorScope: scope } = actor;
     const execute = scope.actionExecutor;
     scope.actionExecutor = (action) => {
@@ -133,9 +168,53 @@ export class SavedSteps {
     };
   }
 
+  /** Code outside a step may confirm whatever it reads, so it must not read what a crash would lose. */
+  #hideUnsavedSteps(actor: LiveActor): void {
+    const latest = actor.getSnapshot.bind(actor);
+    actor.getLatest = latest;
+    actor.getSnapshot = () => (!this.isInStep && this.#snapshots.get(actor)) || latest();
+    actor.getPersistedSnapshot = (options?: unknown) =>
+      actor.logic.getPersistedSnapshot(actor.getSnapshot(), options);
+    if (actor !== this.#root) return;
+    const system: { get(id: string): unknown; getAll?(): unknown } = actor.system;
+    const { get, getAll } = system;
+    system.get = (id) => (this.isInStep ? get(id) : this.#registry.get(id));
+    if (getAll) system.getAll = () => (this.isInStep ? getAll() : Object.fromEntries(this.#registry));
+  }
+
+  /** An observer gets all that follows the latest saved step. `waitFor` would miss the steps that wait. */
+  #holdObservers(actor: LiveActor): void {
+    const [on, subscribe, start] = [actor.on.bind(actor), actor.subscribe.bind(actor), actor.start];
+    const observers = new Set<Observer<unknown>>();
+    const forward = (kind: keyof Observer<unknown>) => (value?: unknown) => {
+      const notify = () => {
+        for (const observer of observers) observer[kind]?.(value);
+        if (kind !== 'next') actor.subscribe = subscribe;
+      };
+      // The stop that an action has asked for is discarded with the later steps, but it does happen.
+      this.hold(notify, { isCleanup: kind === 'complete' && this.#releasing?.isLast === true });
+    };
+    const subscribeToSaved = (...given: Parameters<typeof xstate.toObserver<unknown>>) => {
+      const observer = xstate.toObserver(...given);
+      observers.add(observer);
+      return { unsubscribe: () => void observers.delete(observer) };
+    };
+    subscribe({ next: forward('next'), error: forward('error'), complete: forward('complete') });
+    actor.on = (type, listen) => on(type, (event) => this.hold(() => listen(event)));
+    actor.subscribe = subscribeToSaved;
+    // For `onSnapshot`, `start` first subscribes on behalf of the parent, which must not wait.
+    if (actor.options.syncSnapshot)
+      actor.start = () => {
+        actor.subscribe = (observer: object) => {
+          actor.subscribe = subscribeToSaved;
+          return subscribe(observer);
+        };
+        return start();
+      };
+  }
+
   /** An action that throws cannot undo its saved step. So the actor ends there, as in a crash. */
   #holdAction(actor: LiveActor, context: object, action: () => void): void {
-    this.run(({ snapshots }) => snapshots.set(actor, undefined));
     this.hold(() => {
       // The action has the context of its place in the step, which a later assignment may have copied.
       const saved = new Set([this.#releasing?.context ?? {}, ...(actor === this.#root ? [context] : [])]);
@@ -210,6 +289,16 @@ const CHANGED = 'raftchart.changed';
 /** True for the events by which XState tells a promise or an observable of its own outcome. */
 const isOutcome = ({ type }: EventObject) => /^xstate\.(promise|observable)\./.test(type) || type === SETTLED;
 
+/** Only its code tells the logic of `fromPromise` from that of `fromCallback`. */
+const promiseStart = String(xstate.fromPromise(async () => {}).start);
+
+/** XState would not abort a promise that settles while its stop waits, although the chart gets no result. */
+function withSignal(logic: AnyActorLogic, signal: AbortSignal): AnyActorLogic {
+  if (String(logic.start) !== promiseStart) return logic;
+  const create = logic.config as (given: object) => Promise<unknown>;
+  return { ...logic, start: xstate.fromPromise((given) => create({ ...given, signal })).start as never };
+}
+
 /** Runs code of the work, and returns its next snapshot. */
 type Call = (snapshot: Snapshot<unknown>) => Snapshot<unknown>;
 
@@ -218,8 +307,9 @@ type Call = (snapshot: Snapshot<unknown>) => Snapshot<unknown>;
  * code gets the same calls in the same order, but each only after its step is saved.
  */
 export function holdWork(actor: LiveActor, steps: SavedSteps): void {
-  const { logic } = actor;
-  const [send, shown] = [actor._send.bind(actor), actor.getSnapshot.bind(actor)];
+  const controller = new AbortController();
+  const logic = withSignal(actor.logic, controller.signal);
+  const [send, shown, latest] = [actor._send, actor.getSnapshot, actor.getLatest as () => Snapshot<unknown>];
   const calls: Call[] = [];
   let scope: AnyActorScope;
   /** The snapshot that the code has reached. Undefined if the step of its start was not saved. */
@@ -232,7 +322,7 @@ export function holdWork(actor: LiveActor, steps: SavedSteps): void {
       actual = { ...before, status: 'error', output: undefined, error };
     }
     if (actual === before) return;
-    if (shown().status === 'active') send({ type: CHANGED, actual } as EventObject);
+    if (latest().status === 'active') send({ type: CHANGED, actual } as EventObject);
     // The chart has left this child. It would fail for want of an `onError`, or blame the next child.
     else if (actual.status === 'error') console.error(`The stopped actor '${actor.id}' threw:`, actual.error);
   };
@@ -244,7 +334,9 @@ export function holdWork(actor: LiveActor, steps: SavedSteps): void {
   const deliver = (event: EventObject) => call((snapshot) => logic.transition(snapshot, event, scope));
 
   // A stopped callback cannot send. But in XState it would have responded to this call before its stop.
-  actor.getSnapshot = () => (calls.length > 0 && !steps.isInStep ? actual : shown());
+  const inCall = () => (calls.length > 0 && !steps.isInStep ? actual : undefined);
+  actor.getSnapshot = () => inCall() ?? shown();
+  actor.getLatest = () => inCall() ?? latest();
   actor._send = (event) => (isOutcome(event) ? deliver(event) : send(event));
   actor.logic = Object.assign(Object.create(logic), {
     start(snapshot, given) {
@@ -258,6 +350,7 @@ export function holdWork(actor: LiveActor, steps: SavedSteps): void {
       if (event.type === CHANGED) return event.actual;
       const isCleanup = event.type === 'xstate.stop';
       steps.hold(() => deliver(event), { isCleanup });
+      if (isCleanup) steps.hold(() => controller.abort(), { isCleanup });
       return isCleanup ? { ...snapshot, status: 'stopped' } : snapshot;
     },
   } satisfies Partial<AnyActorLogic>);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { taskIdIn } from '../../../runtime/actors/addresses.ts';
 import { type ActorRecord, NEVER } from '../../../runtime/actors/store-maps.ts';
-import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
+import { type ActorsOptions, actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
 import { openMachine } from '../../../runtime/entry-points/raftchart.ts';
 import { all, DAY_MS, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
@@ -108,6 +108,28 @@ it('an inline action is found after a move within its state, and after an edit o
   await named.resume('a');
 
   await expect.poll(() => calls.toSorted()).toEqual(['edited', 'mail']);
+});
+
+it('the action of an inline child whose state is renamed runs once the chart names that machine', async () => {
+  const cluster = await startCluster();
+  const calls: string[] = [];
+  const child = createMachine({ entry: 'mail' }, { actions: { mail: () => calls.push('mail') } });
+  const chartOf = (state: string, actors = {}) =>
+    createMachine({ id: 'm', initial: state, states: { [state]: { invoke: { src: child } } } }, { actors });
+  const migrate: ActorsOptions['migrate'] = (stored, { machineId }) =>
+    machineId === 'm' ? { ...stored, value: 'new', renamed: { '#m.old': '#m.new' } } : stored;
+  await openActors(cluster, chartOf('old')).start('a');
+  const unnamed = openActors(cluster, chartOf('new'), { version: 2, migrate });
+  const { worker } = startWorker(unnamed);
+  const [problem] = await problemsOf(unnamed);
+  const [, name = ''] = /machine to actors in setup as "(.*?)"/.exec(`${problem?.message}`) ?? [];
+  await worker.close();
+
+  const named = openActors(cluster, chartOf('new', { [name]: child }), { version: 2, migrate });
+  await named.resume('a');
+  startWorker(named);
+
+  await expect.poll(() => calls).toEqual(['mail']);
 });
 
 it('a worker that is closed hands the cursor over', async () => {

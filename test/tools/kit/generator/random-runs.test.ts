@@ -149,8 +149,7 @@ async function runWithSave(seed: number): Promise<string> {
   const actor = generatedActor(stampedChart(random, world), ({ stamp }) => world.received(stamp), {
     save: world.save,
   });
-  const look = () => world.see('the actor', actor.getSnapshot());
-  actor.on('*', () => void Promise.resolve(look()).then(look));
+  actor.on('*', () => world.see('a listener', actor.getSnapshot()));
   const settle = async (succeeds: boolean) => {
     world.saving?.(succeeds);
     await setImmediate();

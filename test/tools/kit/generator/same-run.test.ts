@@ -75,26 +75,19 @@ class World implements Outside {
 /** The generated actor, on a disk whose writes end when the test says so. */
 class SavingRun extends World {
   readonly actor;
-  readonly root: unknown;
   disk: Disk;
   /** The write in progress. A crash may or may not lose it. */
   writing: { readonly disk: Disk; readonly finish: () => void } | undefined;
   readonly #follow: (input: Input) => void;
 
   /** `follow` gives each input to the other run, before this one gets it. */
-  constructor(
-    machineIn: (world: World) => xstate.AnyStateMachine,
-    disk: Disk,
-    follow: (input: Input) => void,
-  ) {
+  constructor(machineIn: (world: World) => unknown, disk: Disk, follow: (input: Input) => void) {
     super();
     this.disk = disk;
     this.#follow = follow;
     vi.stubGlobal('setTimeout', this.clock.setTimeout);
     vi.stubGlobal('clearTimeout', this.clock.clearTimeout);
-    const machine = machineIn(this);
-    const firstStep = vi.spyOn(machine, 'getInitialSnapshot');
-    const chart = chartOf<State, { type: string }, { type: string }, Disk>(machine, { disk: ['seen'] });
+    const chart = chartOf<State, { type: string }, { type: string }, Disk>(machineIn(this));
     const save = ({ seen = 0 }: Disk) =>
       new Promise<void>((finish) => {
         this.writing = { disk: { seen }, finish };
@@ -106,7 +99,6 @@ class SavingRun extends World {
       if (number % 2 === 0 && this.effects.length < 200) this.#give({ kind: 'respond', work, number });
     };
     this.actor.start();
-    this.root = firstStep.mock.calls[0]?.[0].self;
   }
 
   async takeStep(random: SeededRandom, slowness: number): Promise<void> {
@@ -214,7 +206,7 @@ async function compareWithChecker(seed: number): Promise<void> {
       // A crash at this point would restart the actor from here.
       disk = saving.writing?.disk ?? saving.disk;
       expect(visited, title).toContain(disk.seen);
-      expect(latestOf(saving.root).context.seen, title).toBe(state.context.seen);
+      expect(saving.actor.getSnapshot()?.context.seen, title).toBe(state.context.seen);
       await saving.takeStep(random, 0.5);
     }
   }

@@ -13,7 +13,7 @@ import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
 import type { BackupFile } from '../system/environment.ts';
 import { environmentOf } from '../system/system-environment.ts';
 import { BackupReader, BackupWriter, type Row, writeAt } from './backup-file.ts';
-import { isTransient, MAX_ATTEMPTS, RETRY_MS } from './retries.ts';
+import { withRetries } from './retries.ts';
 
 const CHECK_INTERVAL_MS = 250;
 /** A shard is spooled once it has grown by both this size and this share. */
@@ -49,24 +49,13 @@ export class HeldShard {
   /** Reads the next page, and has `keep` store it. Resolves with false if no page is left. */
   readAhead(keep: (rows: readonly Row[]) => Promise<Page>): Promise<boolean> {
     const reading = this.#reading.then(async () => {
-      const rows = await this.#nextPage();
+      const rows = await withRetries(this.#host.clock, () => this.scan.nextPage());
       if (rows !== null) this.#ahead.push(await keep(rows));
       if (!this.scan.isOpen) this.scan.release();
       return this.#ahead.length > 0;
     });
     this.#reading = Promise.allSettled([reading]);
     return reading;
-  }
-
-  async #nextPage(): Promise<readonly Row[] | null> {
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return await this.scan.nextPage();
-      } catch (cause) {
-        if (attempt === MAX_ATTEMPTS || !isTransient(cause)) throw cause;
-      }
-      await pause(this.#host.clock, attempt * RETRY_MS);
-    }
   }
 }
 

@@ -8,7 +8,7 @@ import { historyKeepers } from '../data-directory/history-keeper.ts';
 import { historyIn, readHistory } from '../data-directory/stored-history.ts';
 import { environmentOf } from '../system/system-environment.ts';
 import type { Mark } from './backup-headers.ts';
-import { MAX_ATTEMPTS, RETRY_MS } from './retries.ts';
+import { withRetries } from './retries.ts';
 
 /**
  * The history of a group of `member`. The groups of a host get their ids at their first backup, because
@@ -17,16 +17,12 @@ import { MAX_ATTEMPTS, RETRY_MS } from './retries.ts';
 export async function historyOfGroup(member: object, node: RaftNode): Promise<History | null> {
   const keeper = historyKeepers.get(member);
   if (member === node && keeper?.history != null) return keeper.history;
-  const settle = async (attempt: number): Promise<unknown> =>
-    await keeper?.settle(node).catch(async (cause: unknown) => {
-      // A full disk must not prevent a backup. Without an id, it replaces no file that has one.
-      if (cause instanceof RaftError && node.status().diskIsFull) return;
-      // Nor must a leader that is busy for a moment.
-      if (!(cause instanceof QueueFullError) || attempt === MAX_ATTEMPTS) throw cause;
-      await new Promise<void>((resume) => environmentOf(member).clock.startTimer(attempt * RETRY_MS, resume));
-      await settle(attempt + 1);
-    });
-  await settle(1);
+  const settle = async () => await keeper?.settle(node);
+  const isBusy = (cause: unknown) => cause instanceof QueueFullError && !node.status().diskIsFull;
+  await withRetries(environmentOf(member).clock, settle, isBusy).catch((cause: unknown) => {
+    // A full disk must not prevent a backup. Without an id, it replaces no file that has one.
+    if (!(cause instanceof RaftError && node.status().diskIsFull)) throw cause;
+  });
   return historyIn(await node.sharedStore.read(readHistory));
 }
 

@@ -1,64 +1,99 @@
 /** The fields that a machine gives to a new context, to notice an edit that has changed its shape. */
 
 import type { AnyStateMachine } from 'xstate';
+import { ChartChangedError } from './actor-errors.ts';
 import { hasSharedId, isInlineSource } from './chart-parts.ts';
 
-/** The fields of the contexts of one machine, as JSON. `name` tells it from the others in its chart. */
-export type Shape = { readonly name: string; readonly fields: string };
+/** Those that are `optional` start as undefined, which may depend on a setting of the process. */
+export type Fields = { readonly required: readonly string[]; readonly optional: readonly string[] };
+
+/** The fields of the contexts of one machine, under a name that tells it from the others in its chart. */
+export type Shape = { readonly name: string; readonly fields: Fields };
 
 /** It ends a function that walks along its input, which would find no end. */
 const MAX_USES = 10_000;
 
-const fieldsByMachine = new WeakMap<AnyStateMachine, readonly string[] | null>();
+const fieldsByMachine = new WeakMap<AnyStateMachine, Fields | null>();
 
-/** A value that has every property, and can be called. */
+/** A value that has every property, and can be called. As a number it is NaN, which ends a counting loop. */
 function anything(): unknown {
   let uses = 0;
-  const use = () => {
+  const use = <Result>(result: Result) => {
     if (++uses > MAX_USES) throw new RangeError('The input has no end.');
-    return value;
+    return result;
   };
   const special: Record<PropertyKey, unknown> = {
-    [Symbol.toPrimitive]: () => 0,
+    [Symbol.toPrimitive]: (hint: string) => (hint === 'number' ? Number.NaN : 0),
     [Symbol.iterator]: () => [].values(),
   };
   const value: unknown = new Proxy(() => {}, {
-    get: (_, key) => (typeof key === 'symbol' ? special[key] : use()),
-    apply: use,
+    get: (_, key) => use(typeof key === 'symbol' ? special[key] : value),
+    apply: () => use(value),
   });
   return value;
 }
 
 /** A function gets a made-up input, since no actor stores its own. Null if it rejects or returns that. */
-function findFields({ config: { context = {} } }: AnyStateMachine): readonly string[] | null {
+function findFields({ config: { context = {} } }: AnyStateMachine): Fields | null {
   try {
     const made = typeof context === 'function' ? context(anything() as never) : context;
     if (typeof made !== 'object') return null;
-    return Object.keys(made).filter((field) => made[field] !== undefined);
+    const all = Object.keys(made);
+    return {
+      required: all.filter((field) => made[field] !== undefined),
+      optional: all.filter((field) => made[field] === undefined),
+    };
   } catch {
     return null;
   }
 }
 
-function fieldsOf(machine: AnyStateMachine): readonly string[] | null {
+function fieldsOf(machine: AnyStateMachine): Fields | null {
   if (!fieldsByMachine.has(machine)) fieldsByMachine.set(machine, findFields(machine));
   return fieldsByMachine.get(machine) ?? null;
 }
 
 export const fieldsLackedBy = (context: unknown, machine: AnyStateMachine): readonly string[] =>
-  fieldsOf(machine)?.filter((field) => !(field in Object(context))) ?? [];
+  fieldsOf(machine)?.required.filter((field) => !(field in Object(context))) ?? [];
 
 /**
- * The shape of the machine at `source` in `root`. An inline source is only a position, so its machine goes by
- * its id. Undefined if its fields are unknown, or if it has no name of its own.
+ * `assign` never removes a field, so one that the context lacks was added to the chart since. A function may
+ * give an actor only some fields, so `lacked` has those that it has always lacked. Throws ChartChangedError.
  */
-export function shapeOf(
+export function checkFields(
+  what: string,
+  machine: AnyStateMachine,
+  context: unknown,
+  lacked: readonly string[] | undefined,
+): void {
+  if (lacked === undefined && typeof machine.config.context === 'function') return;
+  const field = fieldsLackedBy(context, machine).find((each) => !lacked?.includes(each));
+  if (field === undefined) return;
+  throw new ChartChangedError(
+    `Cannot ${what}: the context of "${machine.id}" lacks the field "${field}". Raise the option version, and have migrate add it.`,
+  );
+}
+
+/**
+ * The shape of the machine at `source` in `root`, under its id and under its source, because an edit may
+ * change either. An id that other machines have too is no name, nor is an inline source.
+ */
+export function shapesOf(
   root: AnyStateMachine,
   source: readonly string[],
   machine: AnyStateMachine,
-): Shape | undefined {
-  const [fields, isInline] = [fieldsOf(machine), source.some(isInlineSource)];
-  if (fields === null || (isInline && hasSharedId(root, machine.id))) return undefined;
-  const name = isInline ? `#${machine.id}` : [root.id, ...source].join('/');
-  return { name, fields: JSON.stringify(fields.toSorted()) };
+): Shape[] {
+  const fields = fieldsOf(machine);
+  const names = [
+    ...(source.some(isInlineSource) ? [] : [[root.id, ...source].join('/')]),
+    ...(source.length === 0 || hasSharedId(root, machine.id) ? [] : [`#${machine.id}`]),
+  ];
+  return fields === null ? [] : names.map((name) => ({ name, fields }));
+}
+
+/** Whether each has all the fields that the other requires. */
+export function isSameShape(one: Fields, other: Fields): boolean {
+  const hasAll = ({ required, optional }: Fields, wanted: Fields) =>
+    wanted.required.every((field) => required.includes(field) || optional.includes(field));
+  return hasAll(one, other) && hasAll(other, one);
 }

@@ -3,6 +3,7 @@
 import { map } from '../member/machines/define-machine.ts';
 import type { ReadonlyStateMap, StateMap } from '../member/machines/state-draft.ts';
 import { chartIn, isWakeKey } from './addresses.ts';
+import type { Fields } from './context-fields.ts';
 
 export type ActorRecord = {
   /** Random, so that it does not recur when an id is used again, or after a restore. */
@@ -81,7 +82,7 @@ export const maps = {
   /** See `event-keys.ts`. */
   keys: map<0>(),
   /** For each version of a chart, the fields of the contexts of each of its machines. */
-  shapes: map<string>(),
+  shapes: map<Fields>(),
 };
 
 type ValueIn<Name extends keyof typeof maps> = NonNullable<ReturnType<(typeof maps)[Name]['get']>>;

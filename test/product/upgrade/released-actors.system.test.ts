@@ -214,3 +214,26 @@ it('a finished child that was stored without its systemId goes on', async () => 
 
   expect(children['0.m'].getSnapshot().status).toBe('done');
 });
+
+it.each([
+  ['the previous release', released.openActors],
+  ['this release', openActors],
+])('migrateData converts the output that %s has stored for a pending action', async (_, openSender) => {
+  const cluster = await startCluster();
+  const billed: number[] = [];
+  const quote = createMachine({ initial: 'over', states: { over: { type: 'final' } }, output: 5 });
+  const order: AnyStateMachine = createMachine(
+    { id: 'm', invoke: { src: 'quote', onDone: { actions: 'bill' } } },
+    { actors: { quote }, actions: { bill: ({ event }) => billed.push(event.output) } },
+  );
+  await openSender(cluster, order).start('a');
+
+  startWorker(
+    openActors(cluster, order, {
+      version: 2,
+      migrateData: (data, { kind, name }) => (kind === 'output' && name === 'quote' ? data * 100 : data),
+    }),
+  );
+
+  await expect.poll(() => billed).toEqual([500]);
+});

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { type AnyStateMachine, createMachine } from 'xstate';
 import { type ActorsOptions, ChartChangedError, openActors } from '../../../runtime/entry-points/actors.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
-import { DAY_MS, startCluster, startWorker } from './opened-actors.ts';
+import { DAY_MS, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
 const PLACES = ['actor', 'named child', 'inline child'] as const;
 
@@ -95,3 +95,72 @@ it('a start with other fields is refused without a trace, until no actor of the 
 
   expect((await after.start('b')).context).toEqual({ amount: 5, fee: 1 });
 });
+
+it('a child that gets a name in actors keeps its shape', async () => {
+  const cluster = await startCluster();
+  const open = async (id: string, chart: AnyStateMachine) => {
+    const actors = openActors(cluster, chart);
+    await actors.start(id);
+    await actors.send(id, { type: 'open' });
+  };
+  await open('a', chartOf('inline child', { unit: 1, fields: {} }));
+
+  const named = open('b', chartOf('named child', { unit: 100, fields: { inCents: true } }));
+
+  await expect(named).rejects.toThrow('contexts of "#bill" with the fields ["amount"]');
+});
+
+it.each([
+  ['eu', undefined],
+  [undefined, 'eu'],
+])('a field may start as %s in one process, and as %s in another', async (first, second) => {
+  const cluster = await startCluster();
+  const open = (region?: string) => openActors(cluster, chartOf('actor', { unit: 1, fields: { region } }));
+  await open(first).start('a');
+
+  expect((await open(second).start('b')).context.region).toBe(second);
+});
+
+it('a context function that counts from one number of its input to another ends', async () => {
+  const context = ({ input }: { input: Record<'from' | 'until' | 'step', number> }) => {
+    const [until, step, dates] = [input.until * 1000, input.step * 1000, [] as number[]];
+    for (let at = input.from * 1000; at <= until; at += step) dates.push(at);
+    return { dates };
+  };
+  const actors = openActors(await startCluster(), createMachine({ id: 'm', context }) as AnyStateMachine);
+
+  expect((await actors.start('a', { from: 1, until: 2, step: 1 })).context.dates).toEqual([1000, 2000]);
+});
+
+it.each([false, true])(
+  'a pending action waits until migrate adds a new field (computed: %s)',
+  async (isComputed) => {
+    const cluster = await startCluster();
+    const billed: number[] = [];
+    const deploy = (context: object, options?: ActorsOptions) =>
+      openActors(
+        cluster,
+        createMachine({ id: 'm', context: isComputed ? () => context : context, entry: 'bill' } as never, {
+          actions: { bill: ({ context: { amount, fee } }) => billed.push(amount + fee) },
+        }) as AnyStateMachine,
+        options,
+      );
+    await deploy({ amount: 5 }).start('a');
+    const edited = deploy({ amount: 5, fee: 1 });
+    const { worker } = startWorker(edited);
+    expect(await problemsOf(edited)).toMatchObject([
+      { message: expect.stringContaining('lacks the field "fee"') },
+    ]);
+    await worker.close();
+
+    const migrate: ActorsOptions['migrate'] = ({ value, context }) => ({
+      value,
+      context: { ...context, fee: 1 },
+    });
+    const fixed = deploy({ amount: 5, fee: 1 }, { version: 2, migrate, migrateData: (data) => data });
+    await fixed.resume('a');
+    startWorker(fixed);
+
+    await expect.poll(() => billed).toEqual([6]);
+  },
+);

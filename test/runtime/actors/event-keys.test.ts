@@ -59,6 +59,16 @@ it('the retry of an old event succeeds although the actor has finished', async (
   await expect(add('new')).rejects.toMatchObject({ name: 'ActorFinishedError' });
 });
 
+it('the step of a process with a lower retainKeysMs forgets no key', async () => {
+  const { cluster, add, addMany } = await openAccount({ retainKeysMs: 7 * DAY_MS });
+  await addMany('sale', 2 * RECENT_KEYS);
+  await cluster.advance(2 * DAY_MS);
+
+  await openActors(cluster, account).send('a', { type: 'add' });
+
+  expect(await add('sale 0')).toBe(2 * RECENT_KEYS + 1);
+});
+
 it('the keys of a deleted actor do not count for the next one with its id', async () => {
   const { cluster, add, addMany } = await openAccount({ retainKeysMs: 9 * DAY_MS });
   const other = openActors(cluster, account);

@@ -1,10 +1,10 @@
 /** The actions of an actor: their order, their cursor, their time limit, and what reaches them. */
 
 import { expect, it } from 'vitest';
-import { createMachine } from 'xstate';
+import { type AnyStateMachine, createMachine } from 'xstate';
 import { taskIdIn } from '../../../runtime/actors/addresses.ts';
 import { type ActorRecord, NEVER } from '../../../runtime/actors/store-maps.ts';
-import { type ActorsOptions, actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
+import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
 import { openMachine } from '../../../runtime/entry-points/raftchart.ts';
 import { all, DAY_MS, problemsOf, startCluster, startWorker } from './opened-actors.ts';
 
@@ -110,27 +110,43 @@ it('an inline action is found after a move within its state, and after an edit o
   await expect.poll(() => calls.toSorted()).toEqual(['edited', 'mail']);
 });
 
-it('the action of an inline child whose state is renamed runs once the chart names that machine', async () => {
-  const cluster = await startCluster();
-  const calls: string[] = [];
-  const child = createMachine({ entry: 'mail' }, { actions: { mail: () => calls.push('mail') } });
-  const chartOf = (state: string, actors = {}) =>
-    createMachine({ id: 'm', initial: state, states: { [state]: { invoke: { src: child } } } }, { actors });
-  const migrate: ActorsOptions['migrate'] = (stored, { machineId }) =>
-    machineId === 'm' ? { ...stored, value: 'new', renamed: { '#m.old': '#m.new' } } : stored;
-  await openActors(cluster, chartOf('old')).start('a');
-  const unnamed = openActors(cluster, chartOf('new'), { version: 2, migrate });
-  const { worker } = startWorker(unnamed);
-  const [problem] = await problemsOf(unnamed);
-  const [, name = ''] = /machine to actors in setup as "(.*?)"/.exec(`${problem?.message}`) ?? [];
-  await worker.close();
+it.each(['has a renamed state', 'is named in actors'])(
+  'the action of an inline child that %s runs in its own machine, once the chart has that',
+  async (edit) => {
+    const cluster = await startCluster();
+    const calls: string[] = [];
+    const childOf = (id: string) =>
+      createMachine({ id, entry: 'book' }, { actions: { book: () => calls.push(id) } });
+    const children = { charge: childOf('charge'), refund: childOf('refund') };
+    const deploy = (isEdited: boolean, actors = {}) => {
+      const stateOf = (name: keyof typeof children) => ({
+        id: isEdited && edit === 'has a renamed state' ? `new ${name}` : name,
+        invoke: { id: 'payment', src: isEdited && edit === 'is named in actors' ? name : children[name] },
+        on: { next: name === 'charge' ? 'refund' : 'over' },
+      });
+      const states = { charge: stateOf('charge'), refund: stateOf('refund'), over: {} };
+      const config = { id: 'm', initial: 'charge', states };
+      return openActors(
+        cluster,
+        createMachine(config as never, { actors: { ...children, ...actors } }) as AnyStateMachine,
+      );
+    };
+    await deploy(false).start('a');
+    for (const type of ['next', 'next']) await deploy(false).send('a', { type });
 
-  const named = openActors(cluster, chartOf('new', { [name]: child }), { version: 2, migrate });
-  await named.resume('a');
-  startWorker(named);
+    const added: Record<string, AnyStateMachine> = {};
+    for (const child of Object.values(children)) {
+      const { worker, errors } = startWorker(deploy(true, added));
+      await expect.poll(() => errors).not.toEqual([]);
+      await worker.close();
+      added[`${/machine to actors in setup as "(.*?)"/.exec(`${errors[0]}`)?.[1]}`] = child;
+      await deploy(true, added).resume('a');
+    }
+    startWorker(deploy(true, added));
 
-  await expect.poll(() => calls).toEqual(['mail']);
-});
+    await expect.poll(() => calls).toEqual(['charge', 'refund']);
+  },
+);
 
 it('a worker that is closed hands the cursor over', async () => {
   const { actors, calls, send, emptied } = await open(() => (calls.length === 2 ? hang() : undefined));

@@ -4,7 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import { ChartChangedError } from './actor-errors.ts';
 import { hasSharedId, isInlineSource } from './chart-parts.ts';
 
-/** Those that are `optional` start as undefined, which may depend on a setting of the process. */
+/** A literal has those that are `optional` as undefined, which may depend on a setting of the process. */
 export type Fields = { readonly required: readonly string[]; readonly optional: readonly string[] };
 
 /** The fields of the contexts of one machine, under a name that tells it from the others in its chart. */
@@ -15,7 +15,10 @@ const MAX_USES = 10_000;
 
 const fieldsByMachine = new WeakMap<AnyStateMachine, Fields | null>();
 
-/** A value that has every property, and can be called. As a number it is NaN, which ends a counting loop. */
+/** NaN ends a counting loop. Every object has the key `constructor`, so a lookup in a table finds something. */
+const PRIMITIVES: Record<string, unknown> = { number: Number.NaN, string: 'constructor', default: 0 };
+
+/** A value that has every property, and can be called. */
 function anything(): unknown {
   let uses = 0;
   const use = <Result>(result: Result) => {
@@ -23,7 +26,7 @@ function anything(): unknown {
     return result;
   };
   const special: Record<PropertyKey, unknown> = {
-    [Symbol.toPrimitive]: (hint: string) => (hint === 'number' ? Number.NaN : 0),
+    [Symbol.toPrimitive]: (hint: string) => PRIMITIVES[hint],
     [Symbol.iterator]: () => [].values(),
   };
   const value: unknown = new Proxy(() => {}, {
@@ -39,10 +42,8 @@ function findFields({ config: { context = {} } }: AnyStateMachine): Fields | nul
     const made = typeof context === 'function' ? context(anything() as never) : context;
     if (typeof made !== 'object') return null;
     const all = Object.keys(made);
-    return {
-      required: all.filter((field) => made[field] !== undefined),
-      optional: all.filter((field) => made[field] === undefined),
-    };
+    const optional = made === context ? all.filter((field) => made[field] === undefined) : [];
+    return { required: all.filter((field) => !optional.includes(field)), optional };
   } catch {
     return null;
   }

@@ -1,10 +1,9 @@
 /** The commands with which workers take tasks, keep them, and give them back. */
 
 import type { CallContext } from '../member/machines/machine-handler.ts';
-import { addressIn, isWakeKey, taskKey, wakeKey } from './addresses.ts';
+import { addressIn, isWakeKey, taskKey } from './addresses.ts';
 import { post } from './mailboxes.ts';
 import {
-  hasFailed,
   keysUnder,
   type Lane,
   NEVER,
@@ -23,8 +22,8 @@ export type Lease = { readonly owner: string; readonly leaseMs: number; readonly
 export type ClaimedTask = Pick<Task, 'work' | 'misfits' | 'crashes' | 'cursor'> & {
   readonly key: string;
   readonly failures: number;
-  /** True if the actor has no due timer and no message, which might end the state that awaits a promise. */
-  readonly isCurrent?: boolean;
+  /** True if this process has just committed its step, after which the actor had nothing due. */
+  readonly isFresh?: boolean;
 };
 
 /**
@@ -82,10 +81,8 @@ function lease(
   nowMs: number,
 ): ClaimedTask {
   putTask(state, key, { ...task, owner, dueMs: nowMs + leaseMs }, nowMs);
-  const wake = state.wakes.get(wakeKey(addressIn(key)));
-  const isCurrent = wake === undefined || (wake.dueMs > nowMs && !wake.owner && !hasFailed(wake));
   const { failures = 0, misfits, crashes, cursor } = task;
-  return { key, work: workOf(state, key), failures, misfits, crashes, cursor, isCurrent };
+  return { key, work: workOf(state, key), failures, misfits, crashes, cursor };
 }
 
 export function claim(state: State, request: Claim, { nowMs }: CallContext): ClaimedTask[] {

@@ -1,7 +1,7 @@
 /** All contexts that one version of a chart has stored have the same shape, so `migrate` converts none twice. */
 
 import { expect, it } from 'vitest';
-import { type AnyStateMachine, createMachine } from 'xstate';
+import { type AnyStateMachine, createMachine, fromPromise } from 'xstate';
 import { type ActorsOptions, ChartChangedError, openActors } from '../../../runtime/entry-points/actors.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
 import { DAY_MS, problemsOf, startCluster, startWorker } from './opened-actors.ts';
@@ -164,3 +164,31 @@ it.each([false, true])(
     await expect.poll(() => billed).toEqual([6]);
   },
 );
+
+it('a pending promise does not run in a chart that refuses its actor', async () => {
+  const cluster = await startCluster();
+  const charged: unknown[] = [];
+  const charge = fromPromise(async ({ input }) => charged.push(input));
+  const invoke = { src: 'charge', input: ({ context }: { context: object }) => Object.values(context)[0] };
+  const deploy = (context: object) =>
+    openActors(cluster, createMachine({ id: 'm', context, invoke } as never, { actors: { charge } }));
+  await deploy({ dollars: 5 }).start('a');
+
+  const { errors } = startWorker(deploy({ cents: 500 }));
+
+  await expect.poll(() => [...charged, ...errors]).not.toEqual([]);
+  expect([charged, `${errors[0]}`]).toEqual([[], expect.stringContaining('lacks the field "cents"')]);
+});
+
+it('a new field is noticed although the context function looks up its input in a table', async () => {
+  const cluster = await startCluster();
+  const plans = { basic: { cents: 500, fee: 20 } };
+  type Start = { input: { plan: 'basic' } };
+  const deploy = (context: (start: Start) => object) =>
+    openActors(cluster, createMachine({ id: 'm', context } as never) as AnyStateMachine);
+  await deploy(({ input }) => ({ cents: plans[input.plan].cents })).start('a', { plan: 'basic' });
+
+  const edited = deploy(({ input }) => ({ cents: plans[input.plan].cents, fee: plans[input.plan].fee }));
+
+  await expect(edited.getSnapshot('a')).rejects.toThrow('lacks the field "fee"');
+});

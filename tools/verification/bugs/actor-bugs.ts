@@ -29,8 +29,8 @@ export const actorBugs: readonly KnownBug[] = [
     why: 'After an outage, orders are charged and then cancelled.',
     simulation: { mode: 'actors', check: 'too late', firstSeed: 19 },
     path: runner,
-    from: 'this.#task.isCurrent === true &&',
-    to: '',
+    from: 'this.#task.isFresh !== true',
+    to: 'this.#task.isFresh !== true && version !== chart.version',
   },
   {
     id: 'actions-overtake',

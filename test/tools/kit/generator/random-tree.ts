@@ -52,7 +52,19 @@ export const progress = { type: 'B' };
 const hopsOf = ({ event }: Any): number => event.hops ?? event.input?.hops ?? event.output?.hops ?? 0;
 const hash = (text: string) => [...text].reduce((sum, char) => (sum * 31 + char.charCodeAt(0)) % 999_983, 7);
 
-function workLogic(kind: Work['kind'], outside: Outside): AnyActorLogic {
+/** What the code of one tree knows of the other actors in it. */
+interface Directory {
+  /** The ids of the work whose events no machine notices. Otherwise `ref.send` would cause a later step. */
+  readonly unwatched: Set<string>;
+  /** The callback that has started last. */
+  last?: AnyActorRef;
+}
+
+function tell(receiver: AnyActorRef | undefined, event: object, { unwatched }: Directory): void {
+  if (receiver !== undefined && unwatched.has(receiver.id)) receiver.send(event);
+}
+
+function workLogic(kind: Work['kind'], outside: Outside, directory: Directory): AnyActorLogic {
   const begin = (self: AnyActorRef, advance: () => void, fail: () => void) => {
     const work = { kind, self, advance, fail };
     outside.effect(`${self.id} starts`);
@@ -67,14 +79,29 @@ function workLogic(kind: Work['kind'], outside: Outside): AnyActorLogic {
         }),
     );
   if (kind === 'callback')
-    return fromCallback(({ self, sendBack, receive }) => {
+    return fromCallback(({ self, sendBack, receive, emit }) => {
       const advance = () => sendBack(progress);
       const { work, unsubscribe } = begin(self, advance, advance);
+      const neighbor = directory.last;
+      directory.last = self;
+      const hear = (event: object) => outside.effect(`${self.id} hears ${JSON.stringify(event)}`);
+      const subscriptions = [
+        self._parent?.on('*', hear),
+        self._parent?.on('A', hear),
+        neighbor?.on('*', hear),
+      ];
+      tell(neighbor, { type: 'Hello' }, directory);
       receive((event) => {
         outside.effect(`${self.id} receives ${JSON.stringify(event)}`);
+        emit(event);
+        if (events.includes(event.type)) tell(neighbor, { type: 'Copy' }, directory);
         outside.received(work);
       });
-      return unsubscribe;
+      return () => {
+        unsubscribe();
+        tell(neighbor, { type: 'Bye' }, directory);
+        for (const subscription of subscriptions) subscription?.unsubscribe();
+      };
     });
   const observable = ({ self }: Any) => ({
     subscribe: ({ next, error }: Any) =>
@@ -91,6 +118,7 @@ function workLogic(kind: Work['kind'], outside: Outside): AnyActorLogic {
 class TreeBuilder {
   readonly #random: SeededRandom;
   readonly #outside: Outside;
+  readonly #directory: Directory = { unwatched: new Set() };
   #count = 0;
 
   constructor(seed: number, outside: Outside) {
@@ -121,7 +149,8 @@ class TreeBuilder {
     const kind = this.#random.pick([...kindsOfWork, 'reducer', ...Array(4 - 2 * depth).fill('machine')]);
     if (kind === 'machine') return { id, src: this.machine(depth + 1) };
     if (kind === 'reducer') return { id, src: fromTransition((count: number) => count + 1, 0) };
-    return { id, src: workLogic(kind, this.#outside) };
+    this.#directory.unwatched.add(id);
+    return { id, src: workLogic(kind, this.#outside, this.#directory) };
   }
 
   #state(own: { readonly depth: number; readonly spawned: { readonly id: string } }): object {
@@ -147,6 +176,7 @@ class TreeBuilder {
       onError: { actions: actions() },
       ...(random.chance(0.3) && { onSnapshot: { actions: this.#note(id) } }),
     };
+    if ('onSnapshot' in invoke) this.#directory.unwatched.delete(id);
     const on = Object.fromEntries(events.map((type) => [type, transition()]));
     const others = { [`xstate.error.actor.${own.spawned.id}`]: { actions: this.#note(id) } };
     const after = { [this.#unique()]: transition() };
@@ -182,8 +212,10 @@ class TreeBuilder {
       stop(given);
       given.enqueue(assign({ spawned: (inner: Any) => inner.spawn(spawned, { id: spawned, input }) }));
     };
-    const report = ({ context, enqueue }: Any) =>
-      depth === 0 ? enqueue.emit({ type, seen: context.seen }) : peer && enqueue.sendTo(peer, { type });
+    const report = ({ context, enqueue }: Any) => {
+      enqueue.emit({ type, seen: context.seen });
+      if (depth > 0 && peer) enqueue.sendTo(peer, { type });
+    };
     // While a machine takes its first step, it has no snapshot that lists its children.
     const toInvoked = send(({ event, self }) =>
       event.input ? undefined : self.getSnapshot().children[invoked],
@@ -192,7 +224,13 @@ class TreeBuilder {
     const all = [toInvoked, toInvoked, toParent, toParent, send(({ context }) => context.spawned)];
     const custom = ({ context, enqueue }: Any) =>
       enqueue(() => this.#outside.effect(`${type} ${context.seen}`));
-    const action = this.#random.pick([...all, spawn, stop, report, custom]);
+    const byReference = ({ context, system, enqueue }: Any) =>
+      enqueue(() => {
+        this.#outside.effect(`${invoked} is registered: ${system.get(invoked) !== undefined}`);
+        for (const receiver of [system.get(invoked), context.spawned])
+          tell(receiver, { type, seen: context.seen }, this.#directory);
+      });
+    const action = this.#random.pick([...all, spawn, stop, report, custom, byReference, byReference]);
     return enqueueActions((given: Any) => hopsOf(given) < 3 && action(given));
   }
 }

@@ -16,9 +16,19 @@ export type LiveActor = AnyActorRef & {
   /** Every event reaches an actor through this, also one from another system of XState. */
   _send(event: EventObject): void;
   _stop(): void;
+  /** Takes the next snapshot, and then runs the effects that XState has deferred. */
+  update(snapshot: Snapshot<unknown>, event: EventObject): void;
   /** Added by `adopt`. Unlike `getSnapshot`, it includes steps that are not saved yet. */
   getLatest?(): Snapshot<unknown>;
 };
+
+/** The members of XState's system that read or change the system ids. */
+interface Registry {
+  get(id: string): unknown;
+  getAll?(): unknown;
+  _set(id: string, actor: LiveActor): void;
+  _unregister(actor: LiveActor): void;
+}
 
 interface Step {
   /** Undefined if the step has not reached the root machine, so that there is nothing to save. */
@@ -36,9 +46,8 @@ export class SavedSteps {
   /** Undefined if `save` gets the whole context. */
   readonly #disk: readonly string[] | undefined;
   readonly #stopActor: () => void;
-  /** What references show outside a step: the snapshots and the system ids as of the latest saved one. */
+  /** What references show outside a step: the snapshots as of the latest saved one. */
   readonly #snapshots = new WeakMap<LiveActor, Snapshot<unknown>>();
-  readonly #registry = new Map<string, AnyActorRef>();
   #root: LiveActor | undefined;
   #current: Step | undefined;
   /** The saved step whose effects are running. */
@@ -67,7 +76,7 @@ export class SavedSteps {
   run(code: (step: Step) => void): void {
     if (this.#current !== undefined) return code(this.#current);
     const step: Step = { effects: [], actors: new Set() };
-    let show: (isLost: boolean) => void;
+    let show: () => void;
     this.#current = step;
     try {
       code(step);
@@ -83,21 +92,18 @@ export class SavedSteps {
   }
 
   /** Records how the step has left its actors. Returns the function that lets references show that. */
-  #capture({ actors }: Step): (isLost: boolean) => void {
-    const views = [...actors].map((actor) => {
-      const [snapshot, id] = [actor.getSnapshot(), actor.options.systemId];
-      // A new actor has nothing older to show. Only the caller of `start` or `send` can reach it this early.
+  #capture({ actors }: Step): () => void {
+    const views = [...actors].map((actor) => [actor, actor.getSnapshot()] as const);
+    // A new actor has nothing older to show. Only the caller of `start` or `send` can reach it this early.
+    for (const [actor, snapshot] of views)
       if (!this.#snapshots.has(actor)) this.#snapshots.set(actor, snapshot);
-      return { actor, snapshot, id, registered: id && actor.system.get(id) };
-    });
-    return (isLost) => {
-      for (const { actor, snapshot, id, registered } of views) {
-        // A lost step ends the actor, and code that polls its status must learn of that.
-        this.#snapshots.set(actor, isLost ? { ...actor.getSnapshot(), status: 'stopped' } : snapshot);
-        if (id === undefined || isLost) continue;
-        if (registered) this.#registry.set(id, registered);
-        else this.#registry.delete(id);
-      }
+    return () => {
+      // A lost step ends the actor, and code that polls its status must learn of that.
+      for (const [actor, snapshot] of views)
+        this.#snapshots.set(
+          actor,
+          this.#isDiscarding ? { ...actor.getSnapshot(), status: 'stopped' } : snapshot,
+        );
     };
   }
 
@@ -109,32 +115,41 @@ export class SavedSteps {
     this.run(({ effects }) => effects.push({ run, isCleanup }));
   }
 
+  /** Holds an effect of a step. Other code knows only saved steps, so its effect precedes those that wait. */
+  #holdIfInStep(run: () => void): void {
+    if (this.isInStep) this.hold(run);
+    else this.#attempt(run);
+  }
+
   /** The chart stops itself. Without `save`, it would not have taken the steps after that of the action. */
   discardLaterSteps(): void {
     if (this.#releasing !== undefined) this.#releasing.isLast = true;
   }
 
-  async #release(step: Step, show: (isLost: boolean) => void): Promise<void> {
+  async #release(step: Step, show: () => void): Promise<void> {
     const { context, hasThrown = false, effects } = step;
     // A step that has thrown has ended halfway, so it is lost, as in a crash.
-    const isLost = () => hasThrown || this.#isDiscarding;
+    this.#isDiscarding ||= hasThrown;
     try {
-      if (context !== undefined && !isLost()) await this.#save(context as never);
+      if (context !== undefined && !this.#isDiscarding) await this.#save(context as never);
     } catch (error) {
       this.#isDiscarding = true;
       this.#stopWith(error);
     }
-    show(isLost());
+    show();
     this.#releasing = step;
-    for (const { run, isCleanup } of effects)
-      try {
-        if (isCleanup || !isLost()) run();
-      } catch (error) {
-        this.#stopWith(error);
-      }
+    for (const { run, isCleanup } of effects) if (isCleanup || !this.#isDiscarding) this.#attempt(run);
     this.#releasing = undefined;
-    this.#isDiscarding ||= hasThrown || step.isLast === true;
+    this.#isDiscarding ||= step.isLast === true;
     this.#waiting -= 1;
+  }
+
+  #attempt(effect: () => void): void {
+    try {
+      effect();
+    } catch (error) {
+      this.#stopWith(error);
+    }
   }
 
   #stopWith(error: unknown): void {
@@ -153,7 +168,10 @@ export class SavedSteps {
       };
     }
     this.#hideUnsavedSteps(actor);
+    if (actor === this.#root) this.#holdSystemIds(actor.system as unknown as Registry);
     this.#holdObservers(actor);
+    this.#holdEmittedEvents(actor);
+    if (actor === this.#root || isPure(actor.logic)) this.#reportLostEvents(actor);
     const { _actorScope: scope } = actor;
     const execute = scope.actionExecutor;
     scope.actionExecutor = (action) => {
@@ -175,16 +193,28 @@ export class SavedSteps {
     actor.getSnapshot = () => (!this.isInStep && this.#snapshots.get(actor)) || latest();
     actor.getPersistedSnapshot = (options?: unknown) =>
       actor.logic.getPersistedSnapshot(actor.getSnapshot(), options);
-    if (actor !== this.#root) return;
-    const system: { get(id: string): unknown; getAll?(): unknown } = actor.system;
-    const { get, getAll } = system;
-    system.get = (id) => (this.isInStep ? get(id) : this.#registry.get(id));
-    if (getAll) system.getAll = () => (this.isInStep ? getAll() : Object.fromEntries(this.#registry));
+  }
+
+  /** An id changes at its position among the effects, so an exit action still finds the child of its state. */
+  #holdSystemIds(system: Registry): void {
+    const { get, getAll, _set: set, _unregister: unregister } = system;
+    const saved = new Map<string, LiveActor>();
+    system.get = (id) => (this.isInStep ? get(id) : saved.get(id));
+    if (getAll) system.getAll = () => (this.isInStep ? getAll() : Object.fromEntries(saved));
+    system._set = (id, actor) => {
+      set(id, actor);
+      this.hold(() => saved.set(id, actor));
+    };
+    system._unregister = (actor) => {
+      const id = actor.options.systemId;
+      unregister(actor);
+      if (id !== undefined) this.hold(() => saved.get(id) === actor && saved.delete(id));
+    };
   }
 
   /** An observer gets all that follows the latest saved step. `waitFor` would miss the steps that wait. */
   #holdObservers(actor: LiveActor): void {
-    const [on, subscribe, start] = [actor.on.bind(actor), actor.subscribe.bind(actor), actor.start];
+    const [subscribe, start] = [actor.subscribe.bind(actor), actor.start];
     const observers = new Set<Observer<unknown>>();
     const forward = (kind: keyof Observer<unknown>) => (value?: unknown) => {
       const notify = () => {
@@ -200,17 +230,62 @@ export class SavedSteps {
       return { unsubscribe: () => void observers.delete(observer) };
     };
     subscribe({ next: forward('next'), error: forward('error'), complete: forward('complete') });
-    actor.on = (type, listen) => on(type, (event) => this.hold(() => listen(event)));
     actor.subscribe = subscribeToSaved;
     // For `onSnapshot`, `start` first subscribes on behalf of the parent, which must not wait.
     if (actor.options.syncSnapshot)
       actor.start = () => {
+        const before = actor.subscribe;
         actor.subscribe = (observer: object) => {
-          actor.subscribe = subscribeToSaved;
+          actor.subscribe = before;
           return subscribe(observer);
         };
-        return start();
+        start();
+        // XState starts the children of an initial state twice, and does not subscribe the second time.
+        actor.subscribe = before;
+        return actor;
       };
+  }
+
+  /** The listeners are chosen when an event is released, because held code adds its own only then. */
+  #holdEmittedEvents(actor: LiveActor): void {
+    const listeners = new Set<{ readonly type: string; readonly listen: (event: EventObject) => void }>();
+    const listenersOf = (type: string) => [...listeners].filter((each) => each.type === type);
+    actor.on = (type, listen) => {
+      const listener = { type, listen };
+      this.#holdIfInStep(() => listeners.add(listener));
+      return { unsubscribe: () => this.#holdIfInStep(() => listeners.delete(listener)) };
+    };
+    actor._actorScope.emit = (event) =>
+      this.#holdIfInStep(() => {
+        for (const { listen } of [...listenersOf(event.type), ...listenersOf('*')]) listen(event);
+      });
+    actor.subscribe({ complete: () => listeners.clear(), error: () => listeners.clear() });
+  }
+
+  /** A machine runs ahead of held code. So it may have ended although XState would still deliver to it. */
+  #reportLostEvents(actor: LiveActor): void {
+    const [send, update] = [actor.send, actor.update.bind(actor)];
+    /** True once the effects before its end have run. XState, too, drops the events of later ones. */
+    let isOver = false;
+    const end = () => {
+      isOver = true;
+    };
+    actor.subscribe({ error: end });
+    actor.update = (snapshot, event) => {
+      if (snapshot.status !== 'active') this.hold(end);
+      update(snapshot, event);
+    };
+    actor.send = (event) => {
+      if (this.isInStep || this.#isDiscarding || isOver || actor.getLatest?.().status === 'active')
+        return send(event);
+      const error = new Error(
+        `Cannot send '${event.type}' to '${actor.id}': it ended while the sender waited for \`save\`. ` +
+          'Send the event with sendTo() in the chart, or with sendBack() in a callback.',
+      );
+      // After the end of the root, a failure would only end the process before its last steps are saved.
+      if (actor === this.#root) console.error(error);
+      else this.#stopWith(error);
+    };
   }
 
   /** An action that throws cannot undo its saved step. So the actor ends there, as in a crash. */
@@ -312,7 +387,7 @@ export function holdWork(actor: LiveActor, steps: SavedSteps): void {
   const [send, shown, latest] = [actor._send, actor.getSnapshot, actor.getLatest as () => Snapshot<unknown>];
   const calls: Call[] = [];
   let scope: AnyActorScope;
-  /** The snapshot that the code has reached. Undefined if the step of its start was not saved. */
+  /** The snapshot that the code has reached. Undefined until the step of its start is saved. */
   let actual: Snapshot<unknown> | undefined;
 
   const run = (code: Call, before: Snapshot<unknown>) => {
@@ -327,9 +402,11 @@ export function holdWork(actor: LiveActor, steps: SavedSteps): void {
     else if (actual.status === 'error') console.error(`The stopped actor '${actor.id}' threw:`, actual.error);
   };
   // The calls take turns, as in a mailbox, because an observable may give values while it starts.
-  const call = (code: Call) => {
-    if (calls.push(code) > 1) return;
+  const runCalls = () => {
     for (; calls[0] !== undefined; calls.shift()) if (actual?.status === 'active') run(calls[0], actual);
+  };
+  const call = (code: Call) => {
+    if (calls.push(code) === 1 && actual !== undefined) runCalls();
   };
   const deliver = (event: EventObject) => call((snapshot) => logic.transition(snapshot, event, scope));
 
@@ -338,12 +415,17 @@ export function holdWork(actor: LiveActor, steps: SavedSteps): void {
   actor.getSnapshot = () => inCall() ?? shown();
   actor.getLatest = () => inCall() ?? latest();
   actor._send = (event) => (isOutcome(event) ? deliver(event) : send(event));
+  // Code outside a step knows only saved steps, so its event precedes all that waits, such as the stop. The
+  // snapshot is copied because XState notifies observers of every event.
+  actor.send = (event) =>
+    steps.isInStep ? send(event) : call((snapshot) => ({ ...logic.transition(snapshot, event, scope) }));
   actor.logic = Object.assign(Object.create(logic), {
     start(snapshot, given) {
       scope = given;
       steps.hold(() => {
         actual = snapshot;
-        call(() => logic.start?.(snapshot, scope) ?? snapshot);
+        calls.unshift(() => logic.start?.(snapshot, scope) ?? snapshot);
+        runCalls();
       });
     },
     transition(snapshot, event) {

@@ -15,7 +15,7 @@ export const lock = system({
       now.server.context.written < before.server.context.written,
   },
   leadsTo: {
-    /** The server has no queue, so others may overtake a waiting client forever. But no holder blocks them. */
+    /** Without a queue, others may overtake a waiting client forever. But no holder blocks them. */
     'a lock that is granted becomes free again': [
       ({ server }) => server.matches('lent'),
       ({ server }) => server.matches('free'),

@@ -1,4 +1,4 @@
-/** Finds the parts of the charts, and the properties, that a search never exercised. */
+/** Finds the parts of the charts that a search never exercised. */
 
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { nodesOf } from '../../lib/chart/state-nodes.ts';
@@ -20,8 +20,6 @@ export interface Coverage {
   readonly unusedEvents: readonly { readonly actor: string; readonly type: string }[];
   /** The states that were entered, but always left within the same step. */
   readonly transient: readonly AnyStateNode[];
-  /** The titles of the `leadsTo` properties whose first condition never held. */
-  readonly vacuous: readonly string[];
 }
 
 export function coverageOf({ model: { graph }, obligations }: SearchResult, inputs: InputBounds): Coverage {
@@ -57,7 +55,6 @@ export function coverageOf({ model: { graph }, obligations }: SearchResult, inpu
         .filter((type) => !all.some((transition) => transition.eventType === type && taken.has(transition)))
         .map((type) => ({ actor, type })),
     ),
-    vacuous: obligations.filter(({ isTriggered }) => !isTriggered).map(({ title }) => title),
   };
 }
 

@@ -23,8 +23,8 @@ import type { SystemViolation } from './violation.ts';
 export interface SystemExploration {
   /**
    * 'safe' is exhaustive within the bounds. 'sampled' means that values were invented, that code was not
-   * run, or that a bound has cut off a `leadsTo`. 'open' means that the search did not finish, or that the
-   * system is incomplete.
+   * run, or that a `leadsTo` was cut off by a bound or never triggered. 'open' means that the search did not
+   * finish, or that the system is incomplete.
    */
   readonly verdict: 'safe' | 'sampled' | 'unsafe' | 'open';
   readonly violation: SystemViolation | null;

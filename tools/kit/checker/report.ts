@@ -155,7 +155,7 @@ const textOfReasons = (openReasons: readonly OpenReason[]) =>
   );
 
 function textOfCoverage(given: System, coverage: Coverage): readonly string[] {
-  const { transitions, untaken, unusedEvents, vacuous } = coverage;
+  const { transitions, untaken, unusedEvents } = coverage;
   const source = untaken.length === 0 ? null : sourceOf(given);
   const events = unusedEvents.map(({ actor, type }) => `${type} of ${actor}`);
   return [
@@ -170,7 +170,6 @@ function textOfCoverage(given: System, coverage: Coverage): readonly string[] {
       ]),
     ),
     ...(events.length === 0 ? [] : [`No step handled these events: ${events.join(', ')}.`]),
-    ...vacuous.map((title) => `Not checked, because its first condition never holds: ${title}.`),
   ];
 }
 

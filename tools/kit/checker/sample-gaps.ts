@@ -15,13 +15,12 @@ export function gapsOf(
   second: SearchResult | null,
 ): readonly OpenReason[] {
   const ofInputs = gapsInInputs(inputBoundsOf(given));
+  const searches = second === null ? [first] : [first, second];
   const all = [
     ...ofInputs,
     ...(ofInputs.length === 0 && second !== null ? gapsInUndefined(given, second) : []),
-    ...[first, ...(second === null ? [] : [second])].flatMap((found) => [
-      ...gapsInLiveness(found),
-      ...gapsInCode(found),
-    ]),
+    ...gapsInLiveness(searches),
+    ...searches.flatMap(gapsInCode),
   ];
   return [...new Map(all.map((gap) => [gap.problem, gap])).values()];
 }
@@ -71,15 +70,23 @@ const removeUntil =
   '    Or guard the external event that raises it: guard: ({ context }) => context.orders < 3\n' +
   '    If it must grow, as a fencing token does, keep `until`, and check a wait that ends before the counter ' +
   'grows, such as that for the end of a lease.';
+const reachTrigger =
+  'The charts never get there: look at the transitions that no step took, and at the bounds. Or delete the property.';
 
-/** A run that exceeds the capacity may begin a wait with any of its messages, so it counts for every property. */
-export function gapsInLiveness({ model: { links }, obligations }: SearchResult): readonly OpenReason[] {
-  const cutOff = (bound: string, fix: string, some: typeof obligations) =>
-    some.map(({ title }) => ({ problem: `${bound} cuts off runs that may wait forever: ${title}.`, fix }));
-  const unfinished = obligations.filter(({ reachesUntil }) => reachesUntil);
+/** An unfinished search has no such gaps: it may still trigger a property, and its own fix comes first. */
+export function gapsInLiveness(searches: readonly SearchResult[]): readonly OpenReason[] {
+  const all = searches.filter(isExhaustive).flatMap(({ obligations }) => obligations);
+  const gaps = (some: typeof all, problem: string, fix: string) =>
+    some.map(({ title }) => ({ problem: `${problem}: ${title}.`, fix }));
+  const vacuous = all.filter(({ title }) => !all.some((one) => one.title === title && one.isTriggered));
+  const bound = searches.some(({ model }) => model.graph.hasEnded) ? ' before `until`' : '';
+  const unfinished = all.filter(({ reachesUntil }) => reachesUntil);
+  // A run that exceeds the capacity may begin a wait with any of its messages, so it counts for every property.
+  const overflowed = searches.some(({ model }) => model.links.hasOverflowed) ? all : [];
   return [
-    ...cutOff('`until`', removeUntil, unfinished),
-    ...cutOff('network.capacity', raiseCapacity, links.hasOverflowed ? obligations : []),
+    ...gaps(vacuous, `Not checked, because its first condition never holds${bound}`, reachTrigger),
+    ...gaps(unfinished, '`until` cuts off runs that may wait forever', removeUntil),
+    ...gaps(overflowed, 'network.capacity cuts off runs that may wait forever', raiseCapacity),
   ];
 }
 

@@ -81,7 +81,7 @@ function verdictOf(behaviour: Behaviour, definition: object) {
   const found = searchSystem(given as never, behaviour, { maxStates: 2000, quickStates: 30 });
   if (found.counterexample !== null) return 'unsafe';
   if (!isExhaustive(found)) return 'open';
-  return gapsInLiveness(found).length > 0 ? 'sampled' : 'safe';
+  return gapsInLiveness([found]).length > 0 ? 'sampled' : 'safe';
 }
 
 /** The verdict within random bounds, and unless that is 'unsafe', the one without them. */

@@ -182,10 +182,27 @@ describe('the report says what was not checked:', () => {
     expect(explored(counts, { never })()).not.toContain('until');
   });
 
-  it('a `leadsTo` property that is vacuously true', () => {
+  it('a `leadsTo` property that is vacuously true, which makes the search a sample', () => {
     const leadsTo: System['leadsTo'] = { 'it ends': [() => false, () => false] };
 
-    expect(explored(counts, { leadsTo })()).toContain('its first condition never holds: it ends.');
+    expect(explored(counts, { leadsTo })()).toMatch(
+      /^NO VIOLATION.*\n.*\n.*its first condition never holds: it ends\.\n.*Fix: .*no step took.*delete/,
+    );
+  });
+
+  it('a `leadsTo` property whose first condition holds only beyond `until`', () => {
+    const until: System['until'] = ({ one }) => one?.context.count === 1;
+    const leadsTo: System['leadsTo'] = { 'it ends': [({ one }) => one?.context.count === 2, () => false] };
+
+    expect(explored(counts, { leadsTo, until })()).toMatch(
+      /^NO VIOLATION.*never holds before `until`: it ends/s,
+    );
+  });
+
+  it('an `agree` property that never has a value', () => {
+    expect(explored(counts, { agree: { leader: () => [undefined] } })()).toMatch(
+      /^OPEN.*checked nothing: leader\.\n.*Fix: .*no step took/s,
+    );
   });
 
   it('an actor that fails in a run without faults', () => {

@@ -15,8 +15,8 @@ export class Obligation {
   /** True if the first condition holds in some state. */
   readonly isTriggered: boolean;
   /**
-   * True if a run may reach `until` while the property is pending, or if it can become pending only there. It
-   * does not matter whether the second condition holds at the bound, which may be all that makes it hold.
+   * True if a run may reach `until` while the property is pending. It does not matter whether the second
+   * condition holds at the bound, which may be all that makes it hold.
    */
   readonly reachesUntil: boolean;
   /** True if a violation may begin within a step, where the search for a cycle does not start. */
@@ -59,7 +59,7 @@ export class Obligation {
     const suspects = new Set(components.flatMap((component) => [...component.keys()]));
     for (const node of suspects) for (const source of sources.get(node) ?? []) suspects.add(source);
     this.isTriggered = triggered.length > 0;
-    this.reachesUntil = [...(this.isTriggered ? pending : graph.values())].some((node) => node.reachesUntil);
+    this.reachesUntil = [...pending].some((node) => node.reachesUntil);
     this.mayFailMidStep = [...midStep].some((node) => suspects.has(node) && !this.becomesPending(node));
     this.suspects = suspects;
     this.synchrony = new Synchrony(controls, suspects);

@@ -42,6 +42,13 @@ export function growthIn(locals: InternedValues<ActorState>): Growth | null {
   return { field, third: [...values].sort((one, other) => one - other)[2] as number };
 }
 
+/** The advice for a system with `leadsTo`, which is not SAFE if `until` cuts off a wait. */
+export const makeFinite = (lastResort: string) =>
+  'Cap a counter of retries: Math.min(context.retries + 1, 3)\n' +
+  '    Or guard the external event that raises it: guard: ({ context }) => context.orders < 3\n' +
+  '    Only if it must grow, as a fencing token does: check a wait that ends before the counter grows, such as ' +
+  `that for the end of a lease, and ${lastResort}`;
+
 /** The numeric fields of a value. Strings, arrays, maps and sets count as their size. */
 function numbersIn(path: string, value: unknown): readonly (readonly [string, number])[] {
   if (typeof value === 'number') return [[path, value]];

@@ -2,6 +2,7 @@
 
 import type { UnrunCode } from './actor-state.ts';
 import { provideIt } from './actor-tree.ts';
+import { makeFinite } from './growth.ts';
 import { type Field, type InputBounds, type OpenReason, valuesLine } from './input-bounds.ts';
 import { inputBoundsOf } from './outside-events.ts';
 import { sourceOfKey, sourceOfValue } from './plain-data.ts';
@@ -65,11 +66,7 @@ function gapsInUndefined(given: System, second: SearchResult): readonly OpenReas
 const raiseCapacity =
   'Raise it. If every capacity is exceeded, let the sender wait for a response before it sends a different ' +
   'message, or accept a sample with --allow-sample.';
-const removeUntil =
-  'Remove `until`, and make the chart finite. Cap a counter of retries: Math.min(context.retries + 1, 3)\n' +
-  '    Or guard the external event that raises it: guard: ({ context }) => context.orders < 3\n' +
-  '    If it must grow, as a fencing token does, keep `until`, and check a wait that ends before the counter ' +
-  'grows, such as that for the end of a lease.';
+const removeUntil = `Remove \`until\`, and make the chart finite. ${makeFinite('keep `until`.')}`;
 const reachTrigger =
   'The charts never get there: look at the transitions that no step took, and at the bounds. Or delete the property.';
 

@@ -361,10 +361,30 @@ describe('fairness', () => {
       expect(check({ ...counting, ...lenient, until }).verdict).toBe('sampled');
     });
 
-    it('advises `until` first, and finds the deadlock once the retries are capped', () => {
+    it('does not advise both to tighten and to remove `until`', () => {
+      const actors = { ...counting.actors, other: customerWith(increment) };
+      const { text } = check({ ...counting, actors, until: ({ other }) => other?.context.count > 1 }, 100);
+
+      expect(text).toMatch(/^OPEN.*count grows further\.\n {2}Fix: Make the chart finite/s);
+      expect(text).not.toContain('Remove `until`');
+    });
+
+    it('does not advise both to set and to raise the capacity', () => {
+      const network = { order: 'fifo', loss: 0 } as const;
+      const burst = Array.from({ length: 17 }, () => send('First'));
+      const sender = machine({ after: { 10: { actions: burst } } });
+      const { text } = check({ actors: { sender, receiver }, network, ...served }, 100);
+
+      expect(text).toMatch(/^OPEN.*Fix: Bound the links/s);
+      expect(text).not.toContain('Raise it');
+    });
+
+    it('advises a cap first, and finds the deadlock once the retries are capped', () => {
       const capped = customerWith(assign({ count: ({ context }) => Math.min(context.count + 1, 3) }));
 
-      expect(check(counting, 100).openReasons[0]?.fix).toMatch(/^Add until: .*sender.context.count > 3/);
+      expect(check(counting, 100).openReasons[0]?.fix).toMatch(
+        /^Make the chart finite.*Math.min.*guard.*must grow.*until: .*sender.context.count > 3/s,
+      );
       expect(check({ actors: { sender: capped, receiver }, ...served }).verdict).toBe('unsafe');
     });
   });

@@ -3,9 +3,10 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import type { ActorState, ActorStep } from './actor-state.ts';
-import { ActorTree, provideIt, sendAsMessage } from './actor-tree.ts';
+import { ActorTree, sendAsMessage } from './actor-tree.ts';
 import { callSite } from './caller.ts';
 import { returnNewValues } from './plain-data.ts';
+import { provideIt } from './provide-advice.ts';
 import { sandboxed } from './sandbox.ts';
 import { changeOfStub } from './stub-logic.ts';
 import { SystemMistake } from './system-mistake.ts';

@@ -87,6 +87,13 @@ export interface Delivery {
   readonly type: string;
 }
 
+/** A child machine, as its parent provides it. */
+export interface Owner {
+  /** Its name in the parent's `setup()`, or else the id of the machine. */
+  readonly name: string;
+  readonly isNamed: boolean;
+}
+
 /** A custom action, a promise, a callback or an observable that XState would have run in a step. */
 export interface UnrunCode {
   readonly kind: 'custom action' | LogicKind;
@@ -94,6 +101,13 @@ export interface UnrunCode {
   readonly name: string | null;
   /** Undefined for an action that the chart names, but nothing implements. */
   readonly code: unknown;
+  /** The child machines from the root down to the one that has the code. Empty if the root has it. */
+  readonly owners: readonly Owner[];
+}
+
+export interface MissingDelay {
+  readonly name: string;
+  readonly owners: readonly Owner[];
 }
 
 export interface ActorStep {
@@ -112,7 +126,7 @@ export interface ActorStep {
   /** The ids for which `system.get` has found no actor. */
   readonly missingIds?: readonly string[];
   /** The named delays that were used, and have no length. */
-  readonly missingDelays?: readonly string[];
+  readonly missingDelays?: readonly MissingDelay[];
   /** The types of the events for the actor's parent, which is not part of the system. */
   readonly toParent?: readonly string[];
 }

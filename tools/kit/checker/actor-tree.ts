@@ -18,12 +18,22 @@ import {
 import { memoized } from '../../lib/cache.ts';
 import { nodesOf } from '../../lib/chart/state-nodes.ts';
 import { limitMicrosteps } from '../../lib/chart/xstate-scope.ts';
-import type { ActorState, ActorStep, ChildState, Delivery, SnapshotData, UnrunCode } from './actor-state.ts';
+import type {
+  ActorState,
+  ActorStep,
+  ChildState,
+  Delivery,
+  MissingDelay,
+  Owner,
+  SnapshotData,
+  UnrunCode,
+} from './actor-state.ts';
 import { trapActors } from './actor-traps.ts';
 import { recordReadsOf } from './condition-reads.ts';
 import { matchesOf } from './known-states.ts';
 import { logicOf, srcOf } from './machine-nodes.ts';
 import { type ActorPlaceholder, fromData, toData } from './plain-data.ts';
+import { provideIt } from './provide-advice.ts';
 import { listens, reportImpurity } from './sandbox.ts';
 import { isMachine, kindOf, type LogicKind, stubLogic, withoutInput } from './stub-logic.ts';
 import { TreeTimers } from './tree-timers.ts';
@@ -62,7 +72,7 @@ export class ActorTree {
   /** The ids for which `system.get` has found no actor. */
   readonly missingIds: string[] = [];
   /** The named delays that were used, and have no length. */
-  readonly missingDelays: string[] = [];
+  readonly missingDelays: MissingDelay[] = [];
   /** The states that subscribers of the root have seen, if the step has more than one event. */
   readonly published: ActorState[] = [];
   #hasRelayed = false;
@@ -255,7 +265,7 @@ export class ActorTree {
     const isRoot = this.#members.size === 0;
     const src = isRoot ? '' : srcOf(actor.src, kind === 'machine' || kind === 'reducer');
     this.#members.set(actor, { kind: kind ?? 'callback', src });
-    if (isMachine(logic)) this.#watchMachine(logic);
+    if (isMachine(logic)) this.#watchMachine(logic, actor);
     else if (kind !== 'reducer') this.#replaceLogic(actor, kind ?? 'callback');
     if (this.#isRestoring)
       Object.assign(actor, { _initState: () => Object.assign(actor, { _snapshot: emptySnapshot }) });
@@ -271,21 +281,31 @@ export class ActorTree {
   }
 
   /** XState takes an unknown delay for none, and only its lookup of the name reveals that. */
-  #watchMachine(machine: AnyStateMachine): void {
+  #watchMachine(machine: AnyStateMachine, actor: LiveActor): void {
     limitMicrosteps(machine);
     const delays = { ...machine.implementations.delays };
     machine.implementations.delays = new Proxy(delays, {
       get: (_, name: string) => {
-        if (delays[name] === undefined) this.missingDelays.push(name);
+        if (delays[name] === undefined) this.missingDelays.push({ name, owners: this.#ownersOf(actor) });
         return delays[name];
       },
     });
   }
 
   #replaceLogic(actor: LiveActor, kind: LogicKind): void {
-    const name = typeof actor.src === 'string' && !actor.src.startsWith('xstate.') ? actor.src : null;
-    if (!this.#isRestoring) this.notRun.push({ kind, name, code: actor.logic.config });
+    if (!this.#isRestoring) {
+      const owners = this.#ownersOf(actor._parent);
+      this.notRun.push({ kind, name: nameOf(actor), code: actor.logic.config, owners });
+    }
     actor.logic = stubLogic;
+  }
+
+  /** The child machines from the root down to this one. */
+  #ownersOf(machine: LiveActor | undefined): readonly Owner[] {
+    if (machine === undefined || machine === this.root) return [];
+    const name = nameOf(machine);
+    const owner = { name: name ?? (machine.logic as AnyStateMachine).id, isNamed: name !== null };
+    return [...this.#ownersOf(machine._parent), owner];
   }
 
   /** True for the actions that affect only the tree. */
@@ -294,7 +314,8 @@ export class ActorTree {
     const isBuiltIn = type.startsWith('xstate.') && exec?.name.startsWith('bound execute') === true;
     if (!isBuiltIn) {
       const isNamed = (actor.logic as AnyStateMachine).implementations.actions[type] === exec;
-      this.notRun.push({ kind: 'custom action', name: isNamed ? type : null, code: exec });
+      const owners = this.#ownersOf(actor);
+      this.notRun.push({ kind: 'custom action', name: isNamed ? type : null, code: exec, owners });
     }
     const { to, src, actorRef } = (params ?? {}) as Readonly<Record<string, unknown>>;
     if (type === 'xstate.spawnChild' && actorRef === undefined)
@@ -314,8 +335,8 @@ export const sendAsMessage =
   "Check the machine that starts both. Or write emit({ type: '…', to: 'server' }), and name the receiver " +
   'in `actors`.';
 
-export const provideIt = (kind: string, name: string) =>
-  `In system.ts, pass machine.provide({ ${kind}: { ${name}: … } }), as the application does.`;
+/** The name of an actor's logic in its parent's `setup()`. Null if it is written in place. */
+const nameOf = ({ src }: LiveActor) => (typeof src === 'string' && !src.startsWith('xstate.') ? src : null);
 
 const emptySnapshot = { status: 'active', children: {} };
 

@@ -1,11 +1,11 @@
 /** Finds what makes a search a sample, and the lines for system.ts that would make it exhaustive. */
 
 import type { UnrunCode } from './actor-state.ts';
-import { provideIt } from './actor-tree.ts';
 import { makeFinite } from './growth.ts';
 import { type Field, type InputBounds, type OpenReason, valuesLine } from './input-bounds.ts';
 import { inputBoundsOf } from './outside-events.ts';
 import { sourceOfKey, sourceOfValue } from './plain-data.ts';
+import { nameChildren, provideIt, provideLine, subjectOf } from './provide-advice.ts';
 import { isExhaustive, type SearchResult } from './search/search-system.ts';
 import type { System } from './system.ts';
 
@@ -92,9 +92,10 @@ function gapsInCode({ model: { graph } }: SearchResult): readonly OpenReason[] {
   const seen = new Map<string, Set<unknown>>();
   return graph.steps.list.flatMap(({ result: { before, notRun = [] } }) =>
     notRun.flatMap((unrun) => {
-      const known = seen.get(before.actor) ?? new Set();
+      const subject = subjectOf(before.actor, unrun.owners);
+      const known = seen.get(subject) ?? new Set();
       if (known.has(unrun.code ?? unrun.name)) return [];
-      seen.set(before.actor, known.add(unrun.code ?? unrun.name));
+      seen.set(subject, known.add(unrun.code ?? unrun.name));
       return emptyFunction.test(String(unrun.code)) ? [] : gapOf(before.actor, unrun);
     }),
   );
@@ -103,30 +104,32 @@ function gapsInCode({ model: { graph } }: SearchResult): readonly OpenReason[] {
 /** There is nothing to run in `() => {}`. Its parameters must be plain, because destructuring can throw. */
 const emptyFunction = /^[\w$\s]*(\([\w$,\s]*\))?\s*(=>)?\s*\{\s*\}$/;
 
-function gapOf(actor: string, { kind, name, code }: UnrunCode): OpenReason {
+function gapOf(actor: string, unrun: UnrunCode): OpenReason {
+  const { kind, name, code, owners } = unrun;
+  const subject = subjectOf(actor, owners);
   const key = sourceOfKey(name ?? 'NAME');
   // XState skips such an action, but the application may provide an assignment for it.
   if (code === undefined)
-    return { problem: `${actor}: the action ${name} has no code.`, fix: provideIt('actions', key) };
+    return { problem: `${subject} the action ${name} has no code.`, fix: provideIt('actions', key, owners) };
   const excerpt = String(code)
     .replace(/\s+/g, ' ')
     .replace(/(?<=^.{60}).+/, '…');
   const advice = name === null ? 'Name it in setup(), and check' : 'Check';
   return {
-    problem: `${actor}: the ${kind} ${name ?? `\`${excerpt}\``} was not run.`,
-    fix: `${advice} the chart without it: ${replacementOf(actor, kind, key, name ?? key)}`,
+    problem: `${subject} the ${kind} ${name ?? `\`${excerpt}\``} was not run.`,
+    fix: `${nameChildren(owners)}${advice} the chart without it: ${replacementOf(actor, unrun, key)}`,
   };
 }
 
-function replacementOf(actor: string, kind: UnrunCode['kind'], key: string, name: string): string {
-  if (kind === 'custom action') return `machine.provide({ actions: { ${key}: () => {} } })`;
-  if (kind === 'callback') return `machine.provide({ actors: { ${key}: fromCallback(() => {}) } })`;
+function replacementOf(actor: string, { kind, name, owners }: UnrunCode, key: string): string {
+  if (kind === 'custom action') return provideLine('actions', `${key}: () => {}`, owners);
+  if (kind === 'callback') return provideLine('actors', `${key}: fromCallback(() => {})`, owners);
   const [stub, field] =
     kind === 'promise'
       ? ['fromPromise(async () => {})', 'output']
       : ['fromObservable((() => {}) as never)', 'context'];
   return (
-    `machine.provide({ actors: { ${key}: ${stub} as never } }), ` +
-    `with its results in values: { ${sourceOfKey(actor)}: { '${name}.${field}': […] } }`
+    `${provideLine('actors', `${key}: ${stub} as never`, owners)}, ` +
+    `with its results in values: { ${sourceOfKey(actor)}: { '${name ?? key}.${field}': […] } }`
   );
 }

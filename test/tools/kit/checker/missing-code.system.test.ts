@@ -45,6 +45,14 @@ describe('a named delay without a length', () => {
     expect(verdictOf(system({ actors: { parent }, never }))).toMatch(open);
   });
 
+  it('is to be provided in the child that uses it', () => {
+    const owner = createMachine({ invoke: { src: 'waiting' } }, { actors: { waiting } });
+
+    expect(verdictOf(system({ actors: { owner }, never }))).toContain(
+      'machine.provide({ actors: { waiting: waiting.provide({ delays: { pause: … } }) } })',
+    );
+  });
+
   it('does not count if no step reaches it', () => {
     const idle = createMachine({ initial: 'off', states: { on: { after: { pause: 'off' } }, off: {} } });
 

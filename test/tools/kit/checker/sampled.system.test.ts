@@ -3,12 +3,14 @@
 import { describe, expect, it } from 'vitest';
 import {
   type AnyEventObject,
+  type AnyStateMachine,
   assign,
   createMachine,
   fromCallback,
   fromObservable,
   fromPromise,
   setup,
+  spawnChild,
 } from 'xstate';
 import { system } from '../../../../tools/kit/checker/index.ts';
 import type { System } from '../../../../tools/kit/checker/system.ts';
@@ -104,6 +106,62 @@ describe('code that is not run', () => {
     const excluded = { replaced: failures };
 
     expect(verdictOf(system({ actors: { replaced }, excluded, values, never }))).toMatch(/^SAFE/);
+  });
+
+  describe('in a child machine', () => {
+    const charge = fromPromise(async (): Promise<boolean> => fail());
+    const dunning = setup({ actors: { charge } }).createMachine({
+      id: 'reminders',
+      invoke: { src: 'charge', onDone: { guard: ({ event }) => event.output }, onError: {} },
+    });
+    /** Evaluates the first `provide` line of a verdict, in which `machine` and the children are variables. */
+    const applyFix = (text: string, machines: Record<string, AnyStateMachine>): AnyStateMachine => {
+      const [line] = /machine\.provide.*?(?=, with its results|$)/m.exec(text) ?? [];
+      const scope = { ...machines, fromPromise };
+      const code = `return ${line?.replace(' as never', '').replace('…', '() => {}')}`;
+      return new Function(...Object.keys(scope), code)(...Object.values(scope));
+    };
+
+    it('is named with the child, also if the parent has the same code, and each fix applies', () => {
+      const plan = setup({ actors: { charge, dunning } }).createMachine({
+        invoke: [{ src: 'charge', onError: {} }, { src: 'dunning' }],
+      });
+      const values = { plan: { 'charge.output': [true, false], 'charge.error': ['declined'] } };
+      const verdictFor = (plan: AnyStateMachine) => verdictOf(system({ actors: { plan }, values, never }));
+
+      const first = verdictFor(plan);
+      const machine = applyFix(first, { machine: plan });
+      const second = verdictFor(machine);
+
+      expect(first).toContain('plan: the promise charge was not run.');
+      expect(first).toContain('plan: in the child dunning, the promise charge was not run.');
+      expect(verdictFor(applyFix(second, { machine, dunning }))).toMatch(/^SAFE/);
+    });
+
+    it.each([
+      ['was not run', { mail: () => fail() }],
+      ['has no code', {}],
+    ])('is replaced at any depth: an action that %s', (problem, actions) => {
+      const letter = createMachine({ entry: 'mail' }, { actions });
+      const office = setup({ actors: { 'a-letter': letter } }).createMachine({
+        entry: spawnChild('a-letter'),
+      });
+      const firm = setup({ actors: { office } }).createMachine({ invoke: { src: 'office' } });
+      const verdictFor = (firm: AnyStateMachine) => verdictOf(system({ actors: { firm }, never }));
+
+      const text = verdictFor(firm);
+
+      expect(text).toMatch(new RegExp(`firm: in the child office/a-letter, the .*action mail ${problem}`));
+      expect(verdictFor(applyFix(text, { machine: firm, office, a_letter: letter }))).toMatch(/^SAFE/);
+    });
+
+    it('asks for a name if the child has none', () => {
+      const anonymous = createMachine({ invoke: { src: dunning } });
+
+      expect(verdictOf(system({ actors: { anonymous }, never }))).toMatch(
+        /in the child reminders, .*\n.*Fix: Name the child reminders in setup\(\)\. .*reminders: reminders\.provide/,
+      );
+    });
   });
 
   it('does not count if no step reaches it', () => {

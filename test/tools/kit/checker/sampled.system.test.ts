@@ -116,7 +116,7 @@ describe('code that is not run', () => {
     });
     /** Evaluates the first `provide` line of a verdict, in which `machine` and the children are variables. */
     const applyFix = (text: string, machines: Record<string, AnyStateMachine>): AnyStateMachine => {
-      const [line] = /machine\.provide.*?(?=, with its results|$)/m.exec(text) ?? [];
+      const [line] = /machine\.provide.*?(?=, with its results|, as the|$)/m.exec(text) ?? [];
       const scope = { ...machines, fromPromise };
       const code = `return ${line?.replace(' as never', '').replace('…', '() => {}')}`;
       return new Function(...Object.keys(scope), code)(...Object.values(scope));

@@ -14,6 +14,7 @@ import {
   searchSystem,
 } from './search/search-system.ts';
 import type { Limits } from './search/state-parts.ts';
+import { searchWithWitnesses } from './search/witnesses.ts';
 import { inventionsIn, statedBounds } from './stated-bounds.ts';
 import type { System } from './system.ts';
 import { type Behaviour, SystemBehaviour, type SystemStep } from './system-behaviour.ts';
@@ -118,7 +119,7 @@ const sampledStepsPerState = 10;
 function search(given: System, behaviour: SystemBehaviour, limits: Limits): SearchResult {
   const maxSteps =
     inputBoundsOf(given).invented.length > 0 ? sampledStepsPerState * limits.maxStates : Infinity;
-  return searchSystem(given, behaviour, { ...limits, isSpent: () => behaviour.steps > maxSteps });
+  return searchWithWitnesses(given, behaviour, { ...limits, isSpent: () => behaviour.steps > maxSteps });
 }
 
 /**
@@ -127,7 +128,10 @@ function search(given: System, behaviour: SystemBehaviour, limits: Limits): Sear
  */
 function searchExtremes(given: System, { distinct }: SearchResult, limits: Limits): SearchResult {
   const maxStates = Math.min(limits.maxStates, 2_000 + 2 * distinct);
-  return searchSystem(given, new SystemBehaviour(given, { isExtreme: true }), { ...limits, maxStates });
+  return searchWithWitnesses(given, new SystemBehaviour(given, { isExtreme: true }), {
+    ...limits,
+    maxStates,
+  });
 }
 
 /** The distinct steps of actors that a search of this many states finds. The properties are ignored. */

@@ -68,7 +68,7 @@ const raiseCapacity =
   'message, or accept a sample with --allow-sample.';
 const removeUntil = `Remove \`until\`, and make the chart finite. ${makeFinite('keep `until`.')}`;
 const reachTrigger =
-  'The charts never get there: look at the transitions that no step took, and at the bounds. Or delete the property.';
+  'The charts never get there: look at the transitions that no step took, and at the bounds. Or correct or delete the property.';
 
 /** An unfinished search has no such gaps: it may still trigger a property, and its own fix comes first. */
 export function gapsInLiveness(searches: readonly SearchResult[]): readonly OpenReason[] {

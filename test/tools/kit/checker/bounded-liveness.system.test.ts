@@ -6,7 +6,8 @@
 import { expect, it } from 'vitest';
 import type { Timer } from '../../../../tools/kit/checker/actor-state.ts';
 import { gapsInLiveness } from '../../../../tools/kit/checker/sample-gaps.ts';
-import { isExhaustive, searchSystem } from '../../../../tools/kit/checker/search/search-system.ts';
+import { isExhaustive } from '../../../../tools/kit/checker/search/search-system.ts';
+import { searchWithWitnesses } from '../../../../tools/kit/checker/search/witnesses.ts';
 import type { Behaviour } from '../../../../tools/kit/checker/system-behaviour.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import type { Locals } from './naive-explorer.ts';
@@ -78,10 +79,12 @@ function behaviourOf(rules: ReadonlyMap<string, Rule>, cap: number): Behaviour {
 
 function verdictOf(behaviour: Behaviour, definition: object) {
   const given = { actors: { sender: {}, receiver: {} }, ...definition };
-  const found = searchSystem(given as never, behaviour, { maxStates: 2000, quickStates: 30 });
+  const found = searchWithWitnesses(given as never, behaviour, { maxStates: 2000, quickStates: 30 });
   if (found.counterexample !== null) return 'unsafe';
   if (!isExhaustive(found)) return 'open';
-  return gapsInLiveness([found]).length > 0 ? 'sampled' : 'safe';
+  const gaps = gapsInLiveness([found]);
+  if (gaps.length === 0) return 'safe';
+  return gaps.every(({ problem }) => problem.startsWith('Not checked')) ? 'vacuous' : 'sampled';
 }
 
 /** The verdict within random bounds, and unless that is 'unsafe', the one without them. */
@@ -109,7 +112,7 @@ function outcomeOf(seed: number): string {
   const wide = { ...links, capacity: hasRetries ? 3 : 6 };
   const unbounded = verdictOf(behaviourOf(rules, cap), { network: wide, leadsTo });
   const mayStaySample = hasRetries && bounds !== 'until' && unbounded === 'sampled';
-  return mayStaySample ? 'undecided' : `${bounded}, then ${unbounded}`;
+  return mayStaySample ? 'undecided' : `${bounded === 'vacuous' ? 'sampled' : bounded}, then ${unbounded}`;
 }
 
 it('a bound hides no wait that begins within it, and the advice leads to a verdict', () => {
@@ -117,7 +120,9 @@ it('a bound hides no wait that begins within it, and the advice leads to a verdi
 
   for (let seed = first; seed <= last; seed += 1) {
     const outcome = outcomeOf(seed);
-    expect(outcome, `seed ${seed}`).toMatch(/^(unsafe|undecided|safe, then safe|sampled, then (un)?safe)$/);
+    expect(outcome, `seed ${seed}`).toMatch(
+      /^(unsafe|undecided|safe, then safe|sampled, then (safe|unsafe|vacuous))$/,
+    );
     counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
   }
 
@@ -125,7 +130,9 @@ it('a bound hides no wait that begins within it, and the advice leads to a verdi
   if (systems < 1000) return;
   // The promise would mean little if hardly any system were SAFE, or if the bounds never hid a violation.
   expect(counts.get('safe, then safe')).toBeGreaterThan(0.3 * systems);
-  expect(counts.get('sampled, then safe')).toBeGreaterThan(0.05 * systems);
+  const [proved = 0, vacuous = 0] = ['safe', 'vacuous'].map((end) => counts.get(`sampled, then ${end}`));
+  expect(proved + vacuous).toBeGreaterThan(0.05 * systems);
+  expect(proved).toBeGreaterThan(0.01 * systems);
   expect(counts.get('sampled, then unsafe')).toBeGreaterThan(0.05 * systems);
   expect(counts.get('undecided') ?? 0).toBeLessThan(0.01 * systems);
 });

@@ -389,6 +389,28 @@ describe('fairness', () => {
     });
   });
 
+  it.each([
+    [20, 'sampled'],
+    [5, 'safe'],
+  ])(
+    'counts a wait only if the order of the timers lets it begin: after %i ms, it is %s',
+    (delayMs, verdict) => {
+      const racer = machine({
+        initial: 'idle',
+        states: {
+          idle: { after: { 10: 'done', [delayMs]: 'waiting' } },
+          waiting: { after: { 5: 'done' } },
+          done: {},
+        },
+      });
+      const leadsTo: System['leadsTo'] = {
+        ends: [(now) => now.racer?.value === 'waiting', (now) => now.racer?.value === 'done'],
+      };
+
+      expect(check({ actors: { racer }, leadsTo }).verdict).toBe(verdict);
+    },
+  );
+
   it('is safe up to `until` if each wait ends before it, or once the external event is guarded', () => {
     const buyer = (limit: number) =>
       machine({

@@ -12,8 +12,8 @@ import { type ControlEdge, type ControlNode, isResult, type UnfoldedGraph } from
 
 export class Obligation {
   readonly title: string;
-  /** True if the first condition holds in some state. */
-  readonly isTriggered: boolean;
+  /** True if the first condition holds in some state. `searchWithWitnesses` resets it if no real run has one. */
+  isTriggered: boolean;
   /**
    * True if a run may reach `until` while the property is pending. It does not matter whether the second
    * condition holds at the bound, which may be all that makes it hold.

@@ -83,11 +83,13 @@ function searchWithTimers(given: System, behaviour: Behaviour, limits: SearchLim
   const found = withSymmetry(given, (symmetry) => searchWith('unordered', symmetry));
   if (found === 'timers') return exactly();
   // The order of two timers may be what keeps the state space finite, or a run within its bounds.
-  const hasTwoTimers = found.model.graph.steps.list.some(({ result }) => result.after.timers.length > 1);
-  if (isFinal(found) || !hasTwoTimers) return found;
+  if (isFinal(found) || !hasTwoTimers(found)) return found;
   const exact = exactly();
   return isFinal(exact) || !isExhaustive(found) ? exact : found;
 }
+
+export const hasTwoTimers = ({ model }: SearchResult): boolean =>
+  model.graph.steps.list.some(({ result }) => result.after.timers.length > 1);
 
 function modelOf(graph: ControlGraph, timing: Timing, { mergesRepeats }: SearchLimits): Model {
   const links = new Links(graph.given.network ?? {}, graph.steps, mergesRepeats);

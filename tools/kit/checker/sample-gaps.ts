@@ -78,7 +78,7 @@ export function gapsInLiveness(searches: readonly SearchResult[]): readonly Open
   const vacuous = all.filter(({ title }) => !all.some((one) => one.title === title && one.isTriggered));
   const bound = searches.some(({ model }) => model.graph.hasEnded) ? ' before `until`' : '';
   const unfinished = all.filter(({ reachesUntil }) => reachesUntil);
-  // A run that exceeds the capacity may begin a wait with any of its messages, so it counts for every property.
+  // A run that exceeds the capacity may begin a wait with any of its messages, so every property counts.
   const overflowed = searches.some(({ model }) => model.links.hasOverflowed) ? all : [];
   return [
     ...gaps(vacuous, `Not checked, because its first condition never holds${bound}`, reachTrigger),

@@ -1,10 +1,11 @@
 /** Finds what makes a search a sample, and the lines for system.ts that would make it exhaustive. */
 
 import type { UnrunCode } from './actor-state.ts';
-import { provideIt } from './actor-tree.ts';
+import { makeFinite } from './growth.ts';
 import { type Field, type InputBounds, type OpenReason, valuesLine } from './input-bounds.ts';
 import { inputBoundsOf } from './outside-events.ts';
 import { sourceOfKey, sourceOfValue } from './plain-data.ts';
+import { nameChildren, provideIt, provideLine, subjectOf } from './provide-advice.ts';
 import { isExhaustive, type SearchResult } from './search/search-system.ts';
 import type { System } from './system.ts';
 
@@ -15,13 +16,12 @@ export function gapsOf(
   second: SearchResult | null,
 ): readonly OpenReason[] {
   const ofInputs = gapsInInputs(inputBoundsOf(given));
+  const searches = second === null ? [first] : [first, second];
   const all = [
     ...ofInputs,
     ...(ofInputs.length === 0 && second !== null ? gapsInUndefined(given, second) : []),
-    ...[first, ...(second === null ? [] : [second])].flatMap((found) => [
-      ...gapsInLiveness(found),
-      ...gapsInCode(found),
-    ]),
+    ...gapsInLiveness(searches),
+    ...searches.flatMap(gapsInCode),
   ];
   return [...new Map(all.map((gap) => [gap.problem, gap])).values()];
 }
@@ -66,20 +66,24 @@ function gapsInUndefined(given: System, second: SearchResult): readonly OpenReas
 const raiseCapacity =
   'Raise it. If every capacity is exceeded, let the sender wait for a response before it sends a different ' +
   'message, or accept a sample with --allow-sample.';
-const removeUntil =
-  'Remove `until`, and make the chart finite. Cap a counter of retries: Math.min(context.retries + 1, 3)\n' +
-  '    Or guard the external event that raises it: guard: ({ context }) => context.orders < 3\n' +
-  '    If it must grow, as a fencing token does, keep `until`, and check a wait that ends before the counter ' +
-  'grows, such as that for the end of a lease.';
+const removeUntil = `Remove \`until\`, and make the chart finite. ${makeFinite('keep `until`.')}`;
+const reachTrigger =
+  'The charts never get there: look at the transitions that no step took, and at the bounds. Or correct or delete the property.';
 
-/** A run that exceeds the capacity may begin a wait with any of its messages, so it counts for every property. */
-export function gapsInLiveness({ model: { links }, obligations }: SearchResult): readonly OpenReason[] {
-  const cutOff = (bound: string, fix: string, some: typeof obligations) =>
-    some.map(({ title }) => ({ problem: `${bound} cuts off runs that may wait forever: ${title}.`, fix }));
-  const unfinished = obligations.filter(({ reachesUntil }) => reachesUntil);
+/** An unfinished search has no such gaps: it may still trigger a property, and its own fix comes first. */
+export function gapsInLiveness(searches: readonly SearchResult[]): readonly OpenReason[] {
+  const all = searches.filter(isExhaustive).flatMap(({ obligations }) => obligations);
+  const gaps = (some: typeof all, problem: string, fix: string) =>
+    some.map(({ title }) => ({ problem: `${problem}: ${title}.`, fix }));
+  const vacuous = all.filter(({ title }) => !all.some((one) => one.title === title && one.isTriggered));
+  const bound = searches.some(({ model }) => model.graph.hasEnded) ? ' before `until`' : '';
+  const unfinished = all.filter(({ reachesUntil }) => reachesUntil);
+  // A run that exceeds the capacity may begin a wait with any of its messages, so every property counts.
+  const overflowed = searches.some(({ model }) => model.links.hasOverflowed) ? all : [];
   return [
-    ...cutOff('`until`', removeUntil, unfinished),
-    ...cutOff('network.capacity', raiseCapacity, links.hasOverflowed ? obligations : []),
+    ...gaps(vacuous, `Not checked, because its first condition never holds${bound}`, reachTrigger),
+    ...gaps(unfinished, '`until` cuts off runs that may wait forever', removeUntil),
+    ...gaps(overflowed, 'network.capacity cuts off runs that may wait forever', raiseCapacity),
   ];
 }
 
@@ -88,9 +92,10 @@ function gapsInCode({ model: { graph } }: SearchResult): readonly OpenReason[] {
   const seen = new Map<string, Set<unknown>>();
   return graph.steps.list.flatMap(({ result: { before, notRun = [] } }) =>
     notRun.flatMap((unrun) => {
-      const known = seen.get(before.actor) ?? new Set();
+      const subject = subjectOf(before.actor, unrun.owners);
+      const known = seen.get(subject) ?? new Set();
       if (known.has(unrun.code ?? unrun.name)) return [];
-      seen.set(before.actor, known.add(unrun.code ?? unrun.name));
+      seen.set(subject, known.add(unrun.code ?? unrun.name));
       return emptyFunction.test(String(unrun.code)) ? [] : gapOf(before.actor, unrun);
     }),
   );
@@ -99,30 +104,32 @@ function gapsInCode({ model: { graph } }: SearchResult): readonly OpenReason[] {
 /** There is nothing to run in `() => {}`. Its parameters must be plain, because destructuring can throw. */
 const emptyFunction = /^[\w$\s]*(\([\w$,\s]*\))?\s*(=>)?\s*\{\s*\}$/;
 
-function gapOf(actor: string, { kind, name, code }: UnrunCode): OpenReason {
+function gapOf(actor: string, unrun: UnrunCode): OpenReason {
+  const { kind, name, code, owners } = unrun;
+  const subject = subjectOf(actor, owners);
   const key = sourceOfKey(name ?? 'NAME');
   // XState skips such an action, but the application may provide an assignment for it.
   if (code === undefined)
-    return { problem: `${actor}: the action ${name} has no code.`, fix: provideIt('actions', key) };
+    return { problem: `${subject} the action ${name} has no code.`, fix: provideIt('actions', key, owners) };
   const excerpt = String(code)
     .replace(/\s+/g, ' ')
     .replace(/(?<=^.{60}).+/, '…');
   const advice = name === null ? 'Name it in setup(), and check' : 'Check';
   return {
-    problem: `${actor}: the ${kind} ${name ?? `\`${excerpt}\``} was not run.`,
-    fix: `${advice} the chart without it: ${replacementOf(actor, kind, key, name ?? key)}`,
+    problem: `${subject} the ${kind} ${name ?? `\`${excerpt}\``} was not run.`,
+    fix: `${nameChildren(owners)}${advice} the chart without it: ${replacementOf(actor, unrun, key)}`,
   };
 }
 
-function replacementOf(actor: string, kind: UnrunCode['kind'], key: string, name: string): string {
-  if (kind === 'custom action') return `machine.provide({ actions: { ${key}: () => {} } })`;
-  if (kind === 'callback') return `machine.provide({ actors: { ${key}: fromCallback(() => {}) } })`;
+function replacementOf(actor: string, { kind, name, owners }: UnrunCode, key: string): string {
+  if (kind === 'custom action') return provideLine('actions', `${key}: () => {}`, owners);
+  if (kind === 'callback') return provideLine('actors', `${key}: fromCallback(() => {})`, owners);
   const [stub, field] =
     kind === 'promise'
       ? ['fromPromise(async () => {})', 'output']
       : ['fromObservable((() => {}) as never)', 'context'];
   return (
-    `machine.provide({ actors: { ${key}: ${stub} as never } }), ` +
-    `with its results in values: { ${sourceOfKey(actor)}: { '${name}.${field}': […] } }`
+    `${provideLine('actors', `${key}: ${stub} as never`, owners)}, ` +
+    `with its results in values: { ${sourceOfKey(actor)}: { '${name ?? key}.${field}': […] } }`
   );
 }

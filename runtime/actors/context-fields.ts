@@ -2,13 +2,13 @@
 
 import type { AnyStateMachine } from 'xstate';
 import { ChartChangedError } from './actor-errors.ts';
-import { hasSharedId, isInlineSource } from './chart-parts.ts';
+import { machinesIn } from './chart-parts.ts';
 
 /** A literal has those that are `optional` as undefined, which may depend on a setting of the process. */
-export type Fields = { readonly required: readonly string[]; readonly optional: readonly string[] };
+type Fields = { readonly required: readonly string[]; readonly optional: readonly string[] };
 
-/** The fields of the contexts of one machine, under a name that tells it from the others in its chart. */
-export type Shape = { readonly name: string; readonly fields: Fields };
+/** The fields of one machine of a chart. A child machine may have no id. */
+export type Shape = Fields & { readonly id?: string | undefined };
 
 /** It ends a function that walks along its input, which would find no end. */
 const MAX_USES = 10_000;
@@ -75,26 +75,31 @@ export function checkFields(
   );
 }
 
-/**
- * The shape of the machine at `source` in `root`, under its id and under its source, because an edit may
- * change either. An id that other machines have too is no name, nor is an inline source.
- */
-export function shapesOf(
-  root: AnyStateMachine,
-  source: readonly string[],
-  machine: AnyStateMachine,
-): Shape[] {
-  const fields = fieldsOf(machine);
-  const names = [
-    ...(source.some(isInlineSource) ? [] : [[root.id, ...source].join('/')]),
-    ...(source.length === 0 || hasSharedId(root, machine.id) ? [] : [`#${machine.id}`]),
-  ];
-  return fields === null ? [] : names.map((name) => ({ name, fields }));
+/** The shapes of a machine and its descendants, as far as they are known. */
+export function shapesIn(root: AnyStateMachine): readonly Shape[] {
+  return machinesIn(root).flatMap((machine) => {
+    const fields = fieldsOf(machine);
+    return fields === null ? [] : { id: machine === root ? root.id : machine.config.id, ...fields };
+  });
 }
 
-/** Whether each has all the fields that the other requires. */
-export function isSameShape(one: Fields, other: Fields): boolean {
+function isSameShape(one: Shape, other: Shape): boolean {
   const hasAll = ({ required, optional }: Fields, wanted: Fields) =>
     wanted.required.every((field) => required.includes(field) || optional.includes(field));
-  return hasAll(one, other) && hasAll(other, one);
+  const hasOtherId = one.id !== undefined && other.id !== undefined && one.id !== other.id;
+  return !hasOtherId && hasAll(one, other) && hasAll(other, one);
+}
+
+/**
+ * Compares the shapes of two edits of a chart. An edit may also move or rename a machine, so one that has lost
+ * some shapes and gained others may have changed one into another.
+ */
+export function compareShapes(before: readonly Shape[], after: readonly Shape[]) {
+  const gained = [...after];
+  const lost = before.filter((shape) => {
+    const at = gained.findIndex((other) => isSameShape(shape, other));
+    if (at >= 0) gained.splice(at, 1);
+    return at < 0;
+  });
+  return { lost, gained };
 }

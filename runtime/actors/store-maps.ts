@@ -3,7 +3,7 @@
 import { map } from '../member/machines/define-machine.ts';
 import type { ReadonlyStateMap, StateMap } from '../member/machines/state-draft.ts';
 import { chartIn, isWakeKey } from './addresses.ts';
-import type { Fields } from './context-fields.ts';
+import type { Shape } from './context-fields.ts';
 
 export type ActorRecord = {
   /** Random, so that it does not recur when an id is used again, or after a restore. */
@@ -81,8 +81,8 @@ export const maps = {
   turns: map<Turns>(),
   /** See `event-keys.ts`. */
   keys: map<0>(),
-  /** For each version of a chart, the fields of the contexts of each of its machines. */
-  shapes: map<Fields>(),
+  /** By a chart and its version, the fields of the contexts of its machines. */
+  shapes: map<readonly Shape[]>(),
 };
 
 type ValueIn<Name extends keyof typeof maps> = NonNullable<ReturnType<(typeof maps)[Name]['get']>>;

@@ -216,24 +216,50 @@ it('a finished child that was stored without its systemId goes on', async () => 
 });
 
 it.each([
-  ['the previous release', released.openActors],
-  ['this release', openActors],
-])('migrateData converts the output that %s has stored for a pending action', async (_, openSender) => {
+  ['the previous release', released.openActors, 'named'],
+  ['this release', openActors, 'inline'],
+])(
+  'migrateData converts the output for a pending action of %s, once it has a name',
+  async (_, openSender, kind) => {
+    const cluster = await startCluster();
+    const billed: number[] = [];
+    const quote = createMachine({ initial: 'over', states: { over: { type: 'final' } }, output: 5 });
+    const orderWith = (state: string, src: unknown): AnyStateMachine => {
+      const states = {
+        [state]: { invoke: { src, onDone: { target: 'billed', actions: 'bill' } } },
+        billed: {},
+      };
+      return createMachine({ id: 'm', initial: state, states } as never, {
+        actors: { quote },
+        actions: { bill: ({ event }) => billed.push(event.output) },
+      });
+    };
+    const deploy = (renamed = {}) =>
+      openActors(cluster, orderWith('new', 'quote'), {
+        version: 2,
+        migrate: (stored) => ({ ...stored, renamed }),
+        migrateData: (data, { kind, name }) => (kind === 'output' && name === 'quote' ? data * 100 : data),
+      });
+    await openSender(cluster, orderWith('old', kind === 'named' ? 'quote' : quote)).start('a');
+    const { worker, errors } = startWorker(deploy());
+    await expect.poll(() => `${[...billed, ...errors]}`).not.toBe('');
+    expect(`${errors[0]}`).toContain('renamed: { "0.m.old": "<new id>" }');
+    await worker.close();
+
+    const fixed = deploy({ '0.m.old': '0.m.new' });
+    await fixed.resume('a');
+    startWorker(fixed);
+
+    await expect.poll(() => billed).toEqual([500]);
+  },
+);
+
+it('the first step of an actor of the previous release records the fields of its chart', async () => {
   const cluster = await startCluster();
-  const billed: number[] = [];
-  const quote = createMachine({ initial: 'over', states: { over: { type: 'final' } }, output: 5 });
-  const order: AnyStateMachine = createMachine(
-    { id: 'm', invoke: { src: 'quote', onDone: { actions: 'bill' } } },
-    { actors: { quote }, actions: { bill: ({ event }) => billed.push(event.output) } },
-  );
-  await openSender(cluster, order).start('a');
+  const orderWith = (context: object): AnyStateMachine => createMachine({ id: 'm', context });
+  await released.openActors(cluster, orderWith({ dollars: 5 })).start('a');
 
-  startWorker(
-    openActors(cluster, order, {
-      version: 2,
-      migrateData: (data, { kind, name }) => (kind === 'output' && name === 'quote' ? data * 100 : data),
-    }),
-  );
+  await openActors(cluster, orderWith({ dollars: 5 })).send('a', { type: 'look' });
 
-  await expect.poll(() => billed).toEqual([500]);
+  await expect(openActors(cluster, orderWith({ cents: 500 })).start('b')).rejects.toThrow('["dollars"] in m');
 });

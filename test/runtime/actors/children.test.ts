@@ -298,6 +298,25 @@ describe('the advice of a refusal works for', () => {
     await expect.poll(async () => (await fixed.getSnapshot('a'))?.value).toBe('over');
   });
 
+  it('a pending inline promise that gets a name, under which migrateData converts its input', async () => {
+    const cluster = await startCluster();
+    const charged: unknown[] = [];
+    const charge = fromPromise(async ({ input }) => charged.push(input));
+    const deploy = (src: unknown, options?: ActorsOptions) =>
+      openActors(cluster, chart({ id: 'm', invoke: { src, input: 5 } }, { charge }), options);
+    await deploy(charge).start('a');
+
+    startWorker(
+      deploy('charge', {
+        version: 2,
+        migrate: (stored) => ({ ...stored, renamed: { '0.m': '0.m' } }),
+        migrateData: (data, { kind, name }) => (kind === 'input' && name === 'charge' ? data * 100 : data),
+      }),
+    );
+
+    await expect.poll(() => charged).toEqual([500]);
+  });
+
   it('a new invoke, which later actors have started', async () => {
     const cluster = await startCluster();
     const deploy = (states: object, options?: ActorsOptions) =>

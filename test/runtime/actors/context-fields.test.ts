@@ -85,7 +85,9 @@ it('a start with other fields is refused without a trace, until no actor of the 
   const refusal = await after.start('b').catch((error) => error);
 
   expect(refusal).toBeInstanceOf(ChartChangedError);
-  expect(refusal.message).toContain('the fields ["amount"], and this process has ["amount","fee"]');
+  expect(refusal.message).toContain(
+    'fields ["amount"] in bill, and this process has ["amount","fee"] in bill',
+  );
   expect(await after.getSnapshot('b')).toBeUndefined();
 
   await after.stop('a');
@@ -96,19 +98,32 @@ it('a start with other fields is refused without a trace, until no actor of the 
   expect((await after.start('b')).context).toEqual({ amount: 5, fee: 1 });
 });
 
-it('a child that gets a name in actors keeps its shape', async () => {
-  const cluster = await startCluster();
-  const open = async (id: string, chart: AnyStateMachine) => {
-    const actors = openActors(cluster, chart);
-    await actors.start(id);
-    await actors.send(id, { type: 'open' });
-  };
-  await open('a', chartOf('inline child', { unit: 1, fields: {} }));
+it.each<[string, object, object, boolean]>([
+  ['changes one of two children', { a: ['dollars'], b: ['phone'] }, { a: ['cents'], b: ['phone'] }, true],
+  ['renames and changes a child', { a: ['dollars'] }, { b: ['cents'] }, true],
+  ['gives a child the fields of another', { a: [], b: ['fee'] }, { a: ['fee'], b: ['fee'] }, true],
+  ['renames a child', { a: ['cents'] }, { b: ['cents'] }, false],
+  ['adds a child', { a: ['cents'] }, { a: ['cents'], b: ['phone'] }, false],
+  ['removes a child', { a: ['cents'], b: ['phone'] }, { b: ['phone'] }, false],
+])(
+  'an edit that %s without an id, from %j to %j, needs a version: %s',
+  async (_, before, after, isRefused) => {
+    const cluster = await startCluster();
+    const childWith = (fields: string[]) =>
+      createMachine({ context: Object.fromEntries(fields.map((field) => [field, 0])) });
+    const deploy = (children: object) => {
+      const actors = Object.entries(children).map(([name, fields]) => [name, childWith(fields)]);
+      return openActors(cluster, createMachine({ id: 'm' }, { actors: Object.fromEntries(actors) }));
+    };
+    await deploy(before).start('a');
 
-  const named = open('b', chartOf('named child', { unit: 100, fields: { inCents: true } }));
+    const result = await deploy(after)
+      .start('b')
+      .catch((error) => error);
 
-  await expect(named).rejects.toThrow('contexts of "#bill" with the fields ["amount"]');
-});
+    expect(result instanceof ChartChangedError).toBe(isRefused);
+  },
+);
 
 it.each([
   ['eu', undefined],

@@ -411,6 +411,39 @@ describe('fairness', () => {
     },
   );
 
+  it('finds the start of a wait that follows many requests with retries on FIFO links', () => {
+    type Given = { context: { count: number }; event: AnyEventObject };
+    const isAwaited = ({ context, event }: Given) => event.count === context.count;
+    const again = { target: 'sending', reenter: true };
+    const client = machine({
+      context: { count: 0 },
+      initial: 'sending',
+      states: {
+        sending: {
+          entry: emit(({ context }) => ({ type: 'Put', count: context.count, to: 'shop' })),
+          after: { 1000: again },
+          on: {
+            Ack: [
+              { guard: (given: Given) => isAwaited(given) && given.context.count === 7, target: 'done' },
+              { guard: isAwaited, actions: increment, ...again },
+            ],
+          },
+        },
+        done: {},
+      },
+    });
+    const respond = emit(({ event }: Given) => ({ type: 'Ack', count: event.count, to: event.from }));
+    const actors = { shop: machine({ on: { Put: { actions: respond } } }), ann: client, bob: client };
+    const leadsTo: System['leadsTo'] = {
+      ends: [
+        ({ ann, bob }) => ann?.context.count === 7 && bob?.context.count === 7,
+        ({ ann }) => ann?.value === 'done',
+      ],
+    };
+
+    expect(check({ actors, network: { order: 'fifo', capacity: 2 }, leadsTo }).verdict).toBe('safe');
+  });
+
   it('is safe up to `until` if each wait ends before it, or once the external event is guarded', () => {
     const buyer = (limit: number) =>
       machine({

@@ -20,15 +20,19 @@ export function searchWithWitnesses(given: System, behaviour: Behaviour, limits:
   const isApproximate = graph.given !== given || (timing === 'unordered' && hasTwoTimers(found));
   if (!isApproximate || !isExhaustive(found)) return found;
   const { leadsTo = {}, agree: _, ...rest } = given;
-  const { capacity: __, ...links } = given.network ?? {};
-  // A proof on a more general network also covers the runs that exceed the capacity.
-  const network = (graph.given === given && given.network) || links;
+  const { capacity, ...links } = given.network ?? {};
+  const undecided = [...found.undecided];
   for (const obligation of found.obligations.filter(({ isTriggered }) => isTriggered)) {
-    const [trigger] = leadsTo[obligation.title] ?? [];
+    const { title } = obligation;
+    const [trigger] = leadsTo[title] ?? [];
     // Counterexamples are replayed exactly, so one for this property is a witness.
-    const never: System['never'] = { [obligation.title]: (now) => !!trigger?.(now) && !given.until?.(now) };
-    obligation.isTriggered =
-      searchSystem({ ...rest, network, never }, behaviour, limits).counterexample !== null;
+    const never: System['never'] = { [title]: (now) => !!trigger?.(now) && !given.until?.(now) };
+    let search = searchSystem({ ...rest, never }, behaviour, limits);
+    // A proof on a more general network also covers the runs that exceed the capacity, which are many more.
+    if (search.counterexample === null && capacity !== undefined && graph.given !== given)
+      search = searchSystem({ ...rest, network: links, never }, behaviour, limits);
+    obligation.isTriggered = search.counterexample !== null;
+    if (!obligation.isTriggered && search.waiting > 0) undecided.push({ title, reason: 'limit' });
   }
-  return found;
+  return { ...found, undecided };
 }

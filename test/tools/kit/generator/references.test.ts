@@ -144,15 +144,21 @@ it('an event for a machine that XState would have stopped by then is dropped, as
   expect(rejections()).toEqual([]);
 });
 
-it('an event that an action sends to its own actor is logged if stop() came first', async () => {
+it.each([
+  ['its own actor', ({ self }: Given) => self.send({ type: 'Receipt' })],
+  ['a child machine', notify],
+])('an event that an action sends to %s is logged if stop() came first', async (_, actions) => {
+  const rejections = watchRejections();
   const logged = vi.spyOn(console, 'error').mockReturnValue();
   onTestFinished(() => logged.mockRestore());
-  const actions = ({ self }: Given) => self.send({ type: 'Next' });
-  const { actor, send, finishSaves } = await openShop({ src: socketWith([]) }, { on: { Go: { actions } } });
+  const { actor, send, finishSaves } = await openShop(
+    { src: createMachine({}) },
+    { on: { Go: { actions } } },
+  );
 
   send('Pay', 'Go');
   actor.stop();
   await finishSaves();
 
-  expect(String(logged.mock.calls)).toMatch(/'Next'.*sendTo/);
+  expect([String(logged.mock.calls), rejections()]).toEqual([expect.stringMatching(/'Receipt'.*sendTo/), []]);
 });

@@ -194,7 +194,7 @@ export class SavedSteps {
       actor.logic.getPersistedSnapshot(actor.getSnapshot(), options);
   }
 
-  /** An id changes at its position among the effects, so an exit action still finds the child of its state. */
+  /** An id changes at its position among the effects, so an exit action still finds its state's child. */
   #holdSystemIds(system: Registry): void {
     const { get, getAll, _set: set, _unregister: unregister } = system;
     const saved = new Map<string, LiveActor>();
@@ -282,7 +282,7 @@ export class SavedSteps {
           'Send the event with sendTo() in the chart, or with sendBack() in a callback.',
       );
       // After the end of the root, a failure would only end the process before its last steps are saved.
-      if (actor === this.#root) console.error(error);
+      if (this.#root?.getLatest?.().status !== 'active') console.error(error);
       else this.#stopWith(error);
     };
   }

@@ -83,18 +83,18 @@ export function shapesIn(root: AnyStateMachine): readonly Shape[] {
   });
 }
 
-function isSameShape(one: Shape, other: Shape): boolean {
-  const hasAll = ({ required, optional }: Fields, wanted: Fields) =>
-    wanted.required.every((field) => required.includes(field) || optional.includes(field));
-  const hasOtherId = one.id !== undefined && other.id !== undefined && one.id !== other.id;
-  return !hasOtherId && hasAll(one, other) && hasAll(other, one);
-}
+const hasAll = ({ required, optional }: Fields, wanted: Fields) =>
+  wanted.required.every((field) => required.includes(field) || optional.includes(field));
 
 /**
- * Compares the shapes of two edits of a chart. An edit may also move or rename a machine, so one that has lost
- * some shapes and gained others may have changed one into another.
+ * Compares the shapes of two edits of a chart. An edit may also move or rename a machine, so one that
+ * has lost some shapes and gained others may have changed one into another.
  */
 export function compareShapes(before: readonly Shape[], after: readonly Shape[]) {
+  const idIn = (shapes: readonly Shape[], { id }: Shape) => shapes.find((other) => other.id === id)?.id;
+  // An id that both edits have must keep its fields. The other machines count only by their fields.
+  const isSameShape = (one: Shape, other: Shape) =>
+    idIn(after, one) === idIn(before, other) && hasAll(one, other) && hasAll(other, one);
   const gained = [...after];
   const lost = before.filter((shape) => {
     const at = gained.findIndex((other) => isSameShape(shape, other));

@@ -243,10 +243,10 @@ it.each([
     await openSender(cluster, orderWith('old', kind === 'named' ? 'quote' : quote)).start('a');
     const { worker, errors } = startWorker(deploy());
     await expect.poll(() => `${[...billed, ...errors]}`).not.toBe('');
-    expect(`${errors[0]}`).toContain('renamed: { "0.m.old": "<new id>" }');
+    expect(`${errors[0]}`).toContain('renamed: { "xstate.done.actor.0.m.old": "<its name in actors>" }');
     await worker.close();
 
-    const fixed = deploy({ '0.m.old': '0.m.new' });
+    const fixed = deploy({ 'xstate.done.actor.0.m.old': 'quote' });
     await fixed.resume('a');
     startWorker(fixed);
 

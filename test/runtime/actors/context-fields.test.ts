@@ -125,6 +125,56 @@ it.each<[string, object, object, boolean]>([
   },
 );
 
+it('a rollback does not forget the fields of a child that stored actors may have', async () => {
+  const cluster = await startCluster();
+  const deploy = (actors: Record<string, AnyStateMachine>) =>
+    openActors(cluster, createMachine({ id: 'm' }, { actors }));
+  await deploy({ pay: createMachine({ context: { amount: 5 } }) }).start('a');
+  await deploy({}).start('b');
+
+  const again = deploy({ pay: createMachine({ context: { amount: 500, currency: 'USD' } }) });
+
+  await expect(again.start('c')).rejects.toThrow('["amount"] in a child');
+});
+
+it('children may change their ids and their order, but a kept id keeps its fields', async () => {
+  const cluster = await startCluster();
+  const deploy = (...children: object[]) =>
+    openActors(
+      cluster,
+      createMachine({ id: 'm' }, { actors: { ...children.map((child) => createMachine(child)) } as never }),
+    );
+  await deploy({ id: 'ship' }, {}, { id: 'pay' }, { id: 'mail' }).start('a');
+
+  await deploy({}, { id: 'payment' }, { id: 'mail' }, { id: 'ship' }).start('b');
+
+  const changed = deploy(
+    { id: 'ship', context: { fee: 1 } },
+    {},
+    { id: 'pay' },
+    { id: 'mail' },
+    { id: 'sms' },
+  );
+  await expect(changed.start('c')).rejects.toThrow('[] in ship');
+});
+
+it('migrateData gets the output that a pending action reads under the name of its promise', async () => {
+  const cluster = await startCluster();
+  const billed: number[] = [];
+  const quote = createMachine({ initial: 'over', states: { over: { type: 'final' } }, output: 5 });
+  const order: AnyStateMachine = createMachine(
+    { id: 'm', invoke: { src: 'quote', onDone: { actions: 'bill' } } },
+    { actors: { quote }, actions: { bill: ({ event }) => billed.push(event.output) } },
+  );
+  await openActors(cluster, order).start('a');
+  const migrateData: ActorsOptions['migrateData'] = (data, { kind, name }) =>
+    kind === 'output' && name === 'quote' ? data * 100 : data;
+
+  startWorker(openActors(cluster, order, { version: 2, migrateData }));
+
+  await expect.poll(() => billed).toEqual([500]);
+});
+
 it.each([
   ['eu', undefined],
   [undefined, 'eu'],

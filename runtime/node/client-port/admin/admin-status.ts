@@ -85,7 +85,8 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
     return { ...statusOf(node), hosts, tables, isSettled, problems: [...problems, ...ofStore] };
   }
   const health = await healthOfMembers(node);
-  const status = statusOf(node);
+  // A member that has connected meanwhile was not asked, so nothing shows that it is healthy.
+  const status = statusOf(node, (id) => health.has(id));
   const ofMembers = memberProblems(status, health, rejections, awaitedFoundersOf(node));
   const problems = [...ofStore, ...ofMembers, growProblem(node)];
   return { ...status, problems: problems.filter((problem) => problem !== false) };
@@ -94,7 +95,7 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
 const FULL =
   'Maps and typed machines are at their quota, and refuse new data. Delete keys, or raise quotaBytes.';
 
-function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
+function statusOf(node: RaftNode, wasConnected = (_id: string) => true): Omit<AdminStatus, 'problems'> {
   const { leaderId, currentTerm, configuration, followers, lastLogIndex, raftchartVersion, machineBytes } =
     node.status();
   const leads = leaderId === node.id;
@@ -105,7 +106,7 @@ function statusOf(node: RaftNode): Omit<AdminStatus, 'problems'> {
       id,
       role: id === leaderId ? 'leader' : following,
       address: configuration.addresses.find((each) => each.id === id)?.address ?? '',
-      isConnected: id === node.id || node.isReachable(id),
+      isConnected: id === node.id || (wasConnected(id) && node.isReachable(id)),
       // A new leader knows nothing about a member that is down.
       lag: leads && matchIndex > 0 ? lastLogIndex - matchIndex : null,
     } as const;

@@ -15,6 +15,10 @@ it('the status is current although a poll was lost while a host reconnected', as
   expect((await runFlags('--groups --seed 42098')).failure).toBeNull();
 });
 
+it('the status does not vouch for a member that has connected while the others were asked', async () => {
+  expect((await runFlags('--actors --seed 191026')).failure).toBeNull();
+});
+
 it('the order of events is that of the calls, also if a pause has swapped two of them', async () => {
   expect((await runFlags('--actors --seed 42035')).failure).toBeNull();
 });

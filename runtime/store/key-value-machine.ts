@@ -416,7 +416,10 @@ export class KeyValueMachine implements StateMachine {
 
   #queryNow(query: Exclude<KvQuery, HashRequest>): Uint8Array {
     const result = encodeResult(execute(this.#state, query, this.#maxOperations));
-    if (query.kind === 'defragment') this.#sweep();
+    if (query.kind === 'defragment') {
+      this.watchers.hurry();
+      this.#sweep();
+    }
     return result;
   }
 

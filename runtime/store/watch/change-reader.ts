@@ -2,7 +2,8 @@
 
 import { defined } from '../../base/assert.ts';
 import { type ByteString, keyAfter } from '../byte-string.ts';
-import type { ChangeCursor } from '../change-history.ts';
+import type { ChangeCursor, MatchCursor } from '../change-history.ts';
+import type { ChangeFilter } from '../change-index.ts';
 import { DiskValues } from '../disk-values.ts';
 import type { KeyVersion } from '../key-record.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
@@ -18,11 +19,9 @@ const BATCH_BYTES = 512 * 1024;
 /** A piece of a large revision ends with the event that reaches one of these limits. */
 const PIECE_EVENTS = 500;
 const PIECE_BYTES = 64 * 1024;
-/** The cost, in WorkMeter units, of skipping a change outside the range. */
-const CHANGE_UNITS = 1 / 16;
 /**
- * The cost of reading a value from a spill file. Files are in key order, so consecutive changes rarely share
- * a block.
+ * The cost, in WorkMeter units, of reading a value from a spill file. Files are in key order, so consecutive
+ * changes rarely share a block.
  */
 const DISK_UNITS = 20;
 const NOTHING = new Uint8Array(0);
@@ -32,12 +31,12 @@ export interface KeyEvent {
   readonly kind: 'put' | 'delete';
   /** For a deletion, only the key and the revision are set. */
   readonly pair: KeyValue;
-  /** The previous pair, if it was requested, existed, and is not compacted. */
+  /** The previous pair, if it was requested and existed. */
   readonly previous: KeyValue | undefined;
 }
 
 export interface WatchedRange extends KeyRange {
-  /** Add the previous pair to each event. */
+  /** Add the previous pair to each event. An event whose previous pair is compacted counts as compacted. */
   readonly prevKv: boolean;
   readonly withoutPuts: boolean;
   readonly withoutDeletions: boolean;
@@ -91,16 +90,28 @@ export function* readEvents(
     !(isAllowed && revision === from && store.compactRevision === compactRevision);
   if (isCompacted(from)) return undefined;
   const batch = new BatchBuilder(store, range, from);
-  for (const changes = store.changesFrom(from); changes.revision <= now; changes.advance()) {
+  const changes = store.matchesFrom(filterOf(range), from);
+  for (; changes.revision <= now; changes.step(meter)) {
     if (changes.revision !== batch.revision) yield* batch.sortRevision(meter);
     if (!batch.advanceTo(changes.revision)) return batch.finish();
     if (meter.isSpent) yield;
     if (isCompacted(changes.revision)) return batch.finishCompacted();
-    if (!batch.add(changes, meter)) return batch.finishBeforeLarge();
+    const outcome = batch.add(changes, meter);
+    if (outcome === 'compacted') return batch.finishCompacted();
+    if (outcome === 'large') return batch.finishBeforeLarge();
   }
   yield* batch.sortRevision(meter);
   batch.advanceTo(now + 1);
   return batch.finish();
+}
+
+function filterOf({ key, rangeEnd, withoutPuts, withoutDeletions }: WatchedRange): ChangeFilter {
+  return {
+    start: key,
+    end: rangeEnd === '' ? keyAfter(key) : endOf(rangeEnd),
+    withoutPuts,
+    withoutDeletions,
+  };
 }
 
 class BatchBuilder {
@@ -151,24 +162,28 @@ class BatchBuilder {
     return !isFull;
   }
 
-  /** Returns false, and adds nothing, if the current revision must be read in pieces. */
-  add(changes: ChangeCursor, meter: WorkMeter): boolean {
-    const event = this.#source.eventAt(changes, meter);
-    if (event === undefined) return true;
+  /** Adds nothing if the current revision must be read in pieces, or a previous pair is compacted. */
+  add(changes: MatchCursor, meter: WorkMeter): 'done' | 'large' | 'compacted' {
+    const event = changes.isMatch ? this.#source.eventAt(changes, meter) : undefined;
+    if (event === undefined) return 'done';
     const count = this.#events.length - this.#eventsBefore;
-    if (this.#range.inOperationOrder === true && fillsBatch(count, this.#bytes - this.#bytesBefore))
-      return false;
+    const isLarge =
+      this.#range.inOperationOrder === true && fillsBatch(count, this.#bytes - this.#bytesBefore);
+    // The later events of a large revision may have previous pairs, even if this one has none.
+    const mayHavePrevious = isLarge || event.pair.createRevision !== this.#revision;
+    if (mayHavePrevious && this.#source.lacksPrevious(this.#revision)) return 'compacted';
+    if (isLarge) return 'large';
     if (count > 0 && event.pair.key < defined(this.#events.at(-1)).pair.key) this.#isSorted = false;
     this.#events.push(event);
     this.#bytes += payloadBytes(event);
-    return true;
+    return 'done';
   }
 
   finish(): EventBatch {
     return { events: this.#events, through: this.#revision - 1 };
   }
 
-  /** Drops the current revision: a compaction between two slices may have freed some of its changes. */
+  /** Drops the current revision: a compaction may have freed some of its changes or previous pairs. */
   finishCompacted(): EventBatch | undefined {
     this.#events.length = this.#eventsBefore;
     return this.#revision === this.#from ? undefined : this.finish();
@@ -211,25 +226,30 @@ export class LargeRevision {
   /**
    * Returns the next piece, which may be empty if the meter is spent. Returns undefined once a later revision
    * has been compacted, or a restore has replaced the store. A compaction at this very revision frees only
-   * the previous pairs, which later events then lack.
+   * the previous pairs, so it ends only the reads that want them.
    */
   next(meter: WorkMeter): KeyEvent[] | undefined {
     const store = this.#currentStore();
     if (store !== this.#store.deref() || store.freeableRevision > this.revision) return undefined;
     const source = new EventSource(store, this.#range);
-    const changes = store.changesFrom(this.revision);
+    if (source.lacksPrevious(this.revision)) return undefined;
+    const changes = store.matchesFrom(filterOf(this.#range), this.revision);
+    const start = changes.position;
     changes.skip(this.#position);
     const events = this.#kept;
     for (let bytes = 0; changes.revision === this.revision; ) {
-      const event = source.eventAt(changes, meter);
-      changes.advance();
-      this.#position += 1;
+      // Before the meter is checked, so that each piece gets past a match, and does not only find it again.
+      if (!changes.isMatch) changes.step(meter);
+      const isEvent = changes.isMatch && changes.revision === this.revision;
+      const event = isEvent ? source.eventAt(changes, meter) : undefined;
+      if (isEvent) changes.step(meter);
       if (event !== undefined) {
         events.push(event);
         bytes += payloadBytes(event);
       }
       if (events.length > PIECE_EVENTS || bytes >= PIECE_BYTES || meter.isSpent) break;
     }
+    this.#position = changes.position - start;
     this.pieceCount += 1;
     this.isRead = changes.revision !== this.revision;
     this.#kept = this.isRead ? [] : events.splice(-1);
@@ -243,22 +263,22 @@ export class LargeRevision {
   }
 }
 
-/** Turns the changes that a watcher has asked for into events. */
+/** Turns changes into events. */
 class EventSource {
   readonly #store: KeyValueStore;
   readonly #range: WatchedRange;
-  readonly #end: ByteString | undefined;
 
   constructor(store: KeyValueStore, range: WatchedRange) {
     this.#store = store;
     this.#range = range;
-    this.#end = range.rangeEnd === '' ? keyAfter(range.key) : endOf(range.rangeEnd);
+  }
+
+  /** Whether the watcher wants the pairs that a revision has replaced, and a compaction may have freed them. */
+  lacksPrevious(revision: number): boolean {
+    return this.#range.prevKv && revision <= this.#store.freeableRevision;
   }
 
   eventAt({ revision, key, isDeletion }: ChangeCursor, meter: WorkMeter): KeyEvent | undefined {
-    meter.countItems(CHANGE_UNITS);
-    if (key < this.#range.key || (this.#end !== undefined && key >= this.#end)) return undefined;
-    if (isDeletion ? this.#range.withoutDeletions : this.#range.withoutPuts) return undefined;
     const version = isDeletion ? undefined : this.#store.putAt(key, revision);
     if (version === undefined && !isDeletion) return undefined;
     const pair = version === undefined ? deletedPair(key, revision) : this.#pair(key, version, meter);
@@ -274,7 +294,7 @@ class EventSource {
   }
 
   #pairBefore(key: ByteString, revision: number, meter: WorkMeter): KeyValue | undefined {
-    if (!this.#range.prevKv || revision - 1 < this.#store.freeableRevision) return undefined;
+    if (!this.#range.prevKv || this.lacksPrevious(revision)) return undefined;
     const version = this.#store.versionAt(key, revision - 1);
     return version === undefined ? undefined : this.#pair(key, version, meter);
   }

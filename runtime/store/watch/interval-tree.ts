@@ -4,9 +4,12 @@ import type { ByteString } from '../byte-string.ts';
 /** Sorts after every key, since the code units of keys are at most 255. */
 const AFTER_ALL_KEYS = '\uffff' as ByteString;
 
-interface Node<Item> {
+interface Interval {
   readonly start: ByteString;
   readonly end: ByteString;
+}
+
+interface Node<Item> extends Interval {
   readonly item: Item;
   /** At least as high as that of both children, so that the tree stays balanced. */
   readonly priority: number;
@@ -19,7 +22,7 @@ interface Node<Item> {
 type Tree<Item> = Node<Item> | undefined;
 
 /**
- * A treap of intervals, ordered by start. Insertion, removal and lookup take time proportional to its height,
+ * A treap of distinct intervals, ordered by start and then by end. Insertion, removal and lookup take time proportional to its height,
  * which is twenty to thirty for ten thousand intervals.
  */
 export class IntervalTree<Item> {
@@ -31,18 +34,19 @@ export class IntervalTree<Item> {
     const last = end ?? AFTER_ALL_KEYS;
     const priority = this.#nextPriority();
     const node = { start, end: last, lastEnd: last, item, priority, left: undefined, right: undefined };
-    const [before, after] = split(this.#root, start);
+    const [before, after] = split(this.#root, node);
     this.#root = merge(merge(before, node), after);
   }
 
-  /** Removes an item, which was added with this start. */
-  remove(start: ByteString, item: Item): void {
-    this.#root = without(this.#root, start, item);
+  remove(start: ByteString, end: ByteString | undefined): void {
+    this.#root = without(this.#root, { start, end: end ?? AFTER_ALL_KEYS });
   }
 
-  /** Calls `visit` for each interval that contains the key. */
-  visit(key: ByteString, visit: (item: Item) => void): void {
-    visitTree(this.#root, key, visit);
+  /** The items of the intervals that contain the key. */
+  containing(key: ByteString): readonly Item[] {
+    const items: Item[] = [];
+    collect(this.#root, key, items);
+    return items;
   }
 
   /** A xorshift generator with a fixed seed, so that runs are reproducible. */
@@ -56,28 +60,31 @@ export class IntervalTree<Item> {
   }
 }
 
-function visitTree<Item>(tree: Tree<Item>, key: ByteString, visit: (item: Item) => void): void {
+function collect<Item>(tree: Tree<Item>, key: ByteString, items: Item[]): void {
   if (tree === undefined || tree.lastEnd <= key) return;
-  visitTree(tree.left, key, visit);
+  collect(tree.left, key, items);
   if (tree.start > key) return;
-  if (tree.end > key) visit(tree.item);
-  visitTree(tree.right, key, visit);
+  if (tree.end > key) items.push(tree.item);
+  collect(tree.right, key, items);
 }
 
-/** Splits a tree into the intervals that start before `start` and the rest. */
-function split<Item>(tree: Tree<Item>, start: ByteString): [Tree<Item>, Tree<Item>] {
+const isBefore = (one: Interval, other: Interval): boolean =>
+  one.start === other.start ? one.end < other.end : one.start < other.start;
+
+/** Splits a tree into the intervals before `interval` and the rest. */
+function split<Item>(tree: Tree<Item>, interval: Interval): [Tree<Item>, Tree<Item>] {
   if (tree === undefined) return [undefined, undefined];
-  if (tree.start < start) {
-    const [before, after] = split(tree.right, start);
+  if (isBefore(tree, interval)) {
+    const [before, after] = split(tree.right, interval);
     tree.right = before;
     return [updated(tree), after];
   }
-  const [before, after] = split(tree.left, start);
+  const [before, after] = split(tree.left, interval);
   tree.left = after;
   return [before, updated(tree)];
 }
 
-/** Joins two trees. No interval in the first may start after one in the second. */
+/** Joins two trees. All intervals in the first must come before those in the second. */
 function merge<Item>(first: Tree<Item>, second: Tree<Item>): Tree<Item> {
   if (first === undefined) return second;
   if (second === undefined) return first;
@@ -89,12 +96,11 @@ function merge<Item>(first: Tree<Item>, second: Tree<Item>): Tree<Item> {
   return updated(second);
 }
 
-/** Intervals with the same start may be in both subtrees. */
-function without<Item>(tree: Tree<Item>, start: ByteString, item: Item): Tree<Item> {
+function without<Item>(tree: Tree<Item>, interval: Interval): Tree<Item> {
   if (tree === undefined) return undefined;
-  if (tree.item === item) return merge(tree.left, tree.right);
-  if (tree.start >= start) tree.left = without(tree.left, start, item);
-  if (tree.start <= start) tree.right = without(tree.right, start, item);
+  if (isBefore(interval, tree)) tree.left = without(tree.left, interval);
+  else if (isBefore(tree, interval)) tree.right = without(tree.right, interval);
+  else return merge(tree.left, tree.right);
   return updated(tree);
 }
 

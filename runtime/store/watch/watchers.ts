@@ -1,11 +1,8 @@
 /** Tracks the watchers of a store, and wakes those that have events to read. */
 
 import type { Clock } from '../../raft/clock/clock.ts';
-import type { ByteString } from '../byte-string.ts';
 import type { ChangeCursor } from '../change-history.ts';
 import type { KeyValueStore } from '../key-value-store.ts';
-import { endOf } from '../range-arrangement.ts';
-import type { KeyRange } from '../requests.ts';
 import type { Steps, WorkMeter } from '../work-meter.ts';
 import {
   type EventBatch,
@@ -14,19 +11,13 @@ import {
   readEvents,
   type WatchedRange,
 } from './change-reader.ts';
-import { IntervalTree } from './interval-tree.ts';
+import { HistoryRetention, type LaggingWatcher, RETENTION_CHECK_MS } from './history-retention.ts';
+import { type WatcherGroup, WatcherIndex } from './watcher-index.ts';
 
 /** How many changes to dispatch per batch, which takes less than a millisecond. */
 const DISPATCH_BATCH = 1000;
-/**
- * Compacted history is retained for two seconds: a client that does not read must not pin it, and a physical
- * compaction should end within etcdctl's five seconds. Checks are counted instead of time, so that a pause of
- * this process does not count against the watchers.
- */
-const RETENTION_CHECKS = 20;
-/** A large revision takes longer, so each of its pieces starts the two seconds again, for a minute. */
-const MAX_RETENTION_CHECKS = 600;
-const RETENTION_CHECK_MS = 100;
+
+const never = (): boolean => false;
 
 interface WatchersOptions {
   /** Returns the current store, which a restore replaces. */
@@ -50,6 +41,8 @@ export class Watchers {
   #changes: ChangeCursor | undefined;
   #through: number;
   #isBehind = false;
+  /** The compacted revision at the last {@link hurry}. */
+  #urgentUpTo = 0;
 
   constructor(options: WatchersOptions) {
     this.#options = options;
@@ -82,8 +75,9 @@ export class Watchers {
    *
    * @param onEvents Called when a key in the range of a waiting watcher changes. It must not read
    *   synchronously.
+   * @param isQueued See {@link LaggingWatcher.isQueued}.
    */
-  open(range: WatchedRange, from: number, onEvents: (watcher: Watcher) => void): Watcher {
+  open(range: WatchedRange, from: number, onEvents: (watcher: Watcher) => void, isQueued = never): Watcher {
     // Changes are not dispatched while there are no watchers. So when the first watcher opens, the `through`
     // getter skips ahead to the current revision.
     this.#through = this.through;
@@ -98,6 +92,7 @@ export class Watchers {
       from,
       wasWatchable,
       onEvents,
+      isQueued,
     });
   }
 
@@ -111,18 +106,21 @@ export class Watchers {
     const store = this.#options.store();
     if (clock === undefined || revision <= store.compactRevision || revision > store.revision) return;
     const hold = store.hold();
-    let [lastCheck, lastPieces] = [RETENTION_CHECKS, 0];
-    const check = (count: number): void => {
-      const behind = this.#watchersBehind(revision);
-      const pieces = behind.reduce((sum, { pieceCount }) => sum + pieceCount, 0);
-      if (pieces !== lastPieces) lastCheck = Math.min(count + RETENTION_CHECKS, MAX_RETENTION_CHECKS);
-      lastPieces = pieces;
-      if (count < lastCheck && (behind.length > 0 || this.through < revision))
-        return void clock.startTimer(RETENTION_CHECK_MS, () => check(count + 1));
+    const retention = new HistoryRetention();
+    const check = (): void => {
+      // Watchers that wait are not known to lag before the dispatch has reached them.
+      const isDispatching = this.through < Math.min(revision, this.latest);
+      if (isDispatching || retention.goesOn(this.#watchersBehind(revision), revision <= this.#urgentUpTo))
+        return void clock.startTimer(RETENTION_CHECK_MS, check);
       store.release(hold);
       onReleased(store);
     };
-    check(0);
+    check();
+  }
+
+  /** @internal Shortens the retention of the history that is compacted now, because its memory is awaited. */
+  hurry(): void {
+    this.#urgentUpTo = this.#options.store().compactRevision;
   }
 
   /** Call this after each command. */
@@ -169,7 +167,7 @@ export class Watchers {
         this.#isBehind = true;
         return later(() => this.#continue());
       }
-      this.#index.take(changes.key, (watcher) => watcher.wake(revision));
+      this.#index.take(changes, (watcher) => watcher.wake(revision));
     }
     this.#through = now;
   }
@@ -234,9 +232,10 @@ interface WatcherOptions extends Pick<WatchersOptions, 'store'> {
   readonly from: number;
   readonly wasWatchable: boolean;
   readonly onEvents: (watcher: Watcher) => void;
+  readonly isQueued: () => boolean;
 }
 
-export class Watcher {
+export class Watcher implements LaggingWatcher {
   readonly #options: WatcherOptions;
   readonly #group: WatcherGroup<Watcher>;
   /** The first revision whose events were not read yet. */
@@ -257,14 +256,16 @@ export class Watcher {
     return this.#isWaiting;
   }
 
-  /** The first revision whose events were not read yet. */
   get next(): number {
     return this.#next;
   }
 
-  /** How many pieces of the large revision at {@link next} were read. */
   get pieceCount(): number {
     return this.#large?.pieceCount ?? 0;
+  }
+
+  get isQueued(): boolean {
+    return this.#options.isQueued();
   }
 
   /**
@@ -287,7 +288,7 @@ export class Watcher {
     // A command or a restore may have run between two slices. Wait only if the batch reaches the latest
     // revision of the current store, or the wakeup for that change would be lost.
     this.#isWaiting = store === this.#options.store() && batch.through >= store.readView.revision;
-    if (this.#isWaiting) this.#group.waiting.add(this);
+    if (this.#isWaiting) this.#group.index.wait(this.#group, this);
     return batch;
   }
 
@@ -313,83 +314,6 @@ export class Watcher {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#options.index.close(this.#options.range, this.#group, this);
+    this.#options.index.close(this.#group, this);
   }
 }
-
-/** The watchers of one range. */
-interface WatcherGroup<Watcher> {
-  /** The watchers that have caught up and wait for the next change. */
-  readonly waiting: Set<Watcher>;
-  /** The number of open watchers, waiting or not. */
-  open: number;
-}
-
-/**
- * Finds the watchers that are waiting for a key to change. A group stays in the index until its last watcher
- * is closed, so that a watcher can wait again without another insertion into the tree.
- */
-class WatcherIndex<Watcher> {
-  /** The open watchers, waiting or not. */
-  readonly watchers = new Set<Watcher>();
-  readonly #byKey = new Map<ByteString, WatcherGroup<Watcher>>();
-  /** The groups for multi-key ranges, keyed by both ends. */
-  readonly #byRange = new Map<string, WatcherGroup<Watcher>>();
-  readonly #ranges = new IntervalTree<WatcherGroup<Watcher>>();
-
-  /** The number of open watchers. */
-  get size(): number {
-    return this.watchers.size;
-  }
-
-  /** Registers a new watcher and returns its group. The watcher is not waiting yet. */
-  open(range: KeyRange, watcher: Watcher): WatcherGroup<Watcher> {
-    const isKey = range.rangeEnd === '';
-    const known = isKey ? this.#byKey.get(range.key) : this.#byRange.get(nameOf(range));
-    const group = known ?? { waiting: new Set(), open: 0 };
-    group.open += 1;
-    this.watchers.add(watcher);
-    if (known !== undefined) return group;
-    if (isKey) {
-      this.#byKey.set(range.key, group);
-    } else {
-      this.#byRange.set(nameOf(range), group);
-      this.#ranges.add(range.key, endOf(range.rangeEnd), group);
-    }
-    return group;
-  }
-
-  /** Unregisters a watcher. `group` must be the group of `range`. */
-  close(range: KeyRange, group: WatcherGroup<Watcher>, watcher: Watcher): void {
-    group.waiting.delete(watcher);
-    group.open -= 1;
-    this.watchers.delete(watcher);
-    if (group.open > 0) return;
-    if (range.rangeEnd === '') {
-      this.#byKey.delete(range.key);
-    } else {
-      this.#byRange.delete(nameOf(range));
-      this.#ranges.remove(range.key, group);
-    }
-  }
-
-  /** Calls `wake` for all watchers that wait for this key, and removes them from the waiting sets. */
-  take(key: ByteString, wake: (watcher: Watcher) => void): void {
-    const group = this.#byKey.get(key);
-    if (group !== undefined) takeFrom(group, wake);
-    this.#ranges.visit(key, (each) => takeFrom(each, wake));
-  }
-
-  takeAll(wake: (watcher: Watcher) => void): void {
-    for (const group of this.#byKey.values()) takeFrom(group, wake);
-    for (const group of this.#byRange.values()) takeFrom(group, wake);
-  }
-}
-
-function takeFrom<Watcher>({ waiting }: WatcherGroup<Watcher>, wake: (watcher: Watcher) => void): void {
-  if (waiting.size === 0) return;
-  for (const watcher of waiting) wake(watcher);
-  waiting.clear();
-}
-
-const nameOf = ({ key, rangeEnd }: KeyRange) => `${key.length}:${key}${rangeEnd}`;

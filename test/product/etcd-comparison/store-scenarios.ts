@@ -283,6 +283,25 @@ export const storeScenarios: readonly Scenario[] = [
     },
   },
   {
+    title: 'Watch event whose `prev_kv` is compacted',
+    claims: {
+      'The watch is canceled as compacted.': { events: 0, compactRevision: 4 },
+      'The event comes without it.': { events: 1, compactRevision: 0 },
+    },
+    async observe(system) {
+      const server = await system.single();
+      for (let count = 0; count < 2; count++) await server.api.kv.put({ key: bytes('a') });
+      await server.api.kv.compact({ revision: 3n, physical: true });
+      const watch = new WatchClient(server.url);
+      watch.create({ key: 'a', startRevision: 3n, prevKv: true });
+      await watch.next();
+      const { events, compactRevision } = await watch.next();
+      watch.abort();
+      const previous = events.filter(({ prevKv }) => prevKv !== undefined);
+      return { events: events.length, previous, compactRevision: Number(compactRevision) };
+    },
+  },
+  {
     title: 'Status',
     claims: {
       'Has `dbSizeQuota`, as in etcd 3.6.': { hasQuota: true },

@@ -42,7 +42,8 @@ async function conversation(url: string): Promise<object[][]> {
   return [
     ...before,
     await responsesTo(url, [{ ...all, startRevision: 3n }], 2),
-    await responsesTo(url, [{ ...all, startRevision: 4n, prevKv: true }], 2),
+    await responsesTo(url, [{ ...all, startRevision: 4n }], 2),
+    await responsesTo(url, [{ ...all, startRevision: 5n, prevKv: true }], 2),
   ];
 }
 

@@ -123,6 +123,27 @@ describe('a watcher that waits', () => {
       expect([machine.historyBytes, readOnce(watcher)]).toEqual([0, undefined]);
     });
 
+    it('keeps them beyond two seconds while it advances', () => {
+      const { clock, watcher } = overtaken();
+      clock.advance(1500);
+      meter.refill();
+      watcher.read(meter, 2).next();
+
+      clock.advance(1500);
+
+      expect(readOnce(watcher)?.events).toHaveLength(2);
+    });
+
+    it('is compacted if only a previous pair is lost', () => {
+      const { clock, watcher } = overtaken();
+      meter.refill();
+      watcher.read(meter, 3).next();
+
+      clock.advance(2200);
+
+      expect([watcher.next, readOnce(watcher)]).toEqual([4, undefined]);
+    });
+
     it('retains the history only until it has read it', () => {
       const { machine, clock, watcher } = overtaken();
 

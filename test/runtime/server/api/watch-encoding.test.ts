@@ -60,7 +60,7 @@ function inPieces(result: WatchResult, { sizeOf }: WatchFormat): WatchResult[] {
   const lists = result.events.map((event) => [event]);
   const restBytes = lists.reduce((bytes, events) => bytes + (sizeOf?.(events) ?? 0), 0);
   const pieces = lists.map((events, at) => {
-    const piece = { isFirst: at === 0, isLast: at === lists.length - 1, restBytes, paddedBytes: 0 };
+    const piece = { isFirst: at === 0, isLast: at === lists.length - 1, restBytes };
     return { ...result, events, piece };
   });
   return pieces.length > 0 ? pieces : [result];

@@ -5,21 +5,17 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { fromBinary, fromJsonString } from '@bufbuild/protobuf';
+import { fromJsonString } from '@bufbuild/protobuf';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
 import { HeaderWriter } from '../../../../runtime/server/api/etcd/kv-responses/protobuf-fields.ts';
 import { envelopedJsonFormat, gatewayFormat } from '../../../../runtime/server/api/etcd/watch/watch-json.ts';
 import { protobufFormat } from '../../../../runtime/server/api/etcd/watch/watch-protobuf.ts';
-import {
-  NO_WATCHER,
-  type WatchFormat,
-  type WatchResult,
-} from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
+import { NO_WATCHER, type WatchResult } from '../../../../runtime/server/api/etcd/watch/watch-result.ts';
 import { CUT_OFF, WatchStream } from '../../../../runtime/server/api/etcd/watch/watch-stream.ts';
 import { WorkTurns } from '../../../../runtime/server/api/etcd/watch/work-turns.ts';
-import { type WatchResponse, WatchResponseSchema } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
+import { WatchResponseSchema } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import type { CallMemory } from '../../../../runtime/server/http2/call-memory.ts';
 import { STORE_VERSION } from '../../../../runtime/store/command-version.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
@@ -189,7 +185,7 @@ describe('the deletion of 20,000 keys', () => {
   const KEYS = 20_000;
   const DELETED_AT = KEYS + 2;
 
-  async function watched({ allowsFragments = false, format = protobufFormat } = {}) {
+  async function watched({ allowsFragments = false, format = protobufFormat, prevKv = true } = {}) {
     const machine = new KeyValueMachine();
     for (let at = 0; at < KEYS; at++) answerTo(machine, put(`a${at}`, 'value'));
     const memory = { hasRoom: true, charge() {}, defersEvents: () => false, holdEvents: vi.fn() };
@@ -201,7 +197,7 @@ describe('the deletion of 20,000 keys', () => {
         key: key(from),
         rangeEnd: key(to),
         ...everything,
-        prevKv: true,
+        prevKv,
         inOperationOrder: true,
       };
       stream.watch({ range, startRevision: 0, watchId: 0n, allowsFragments, wantsProgress: false });
@@ -265,26 +261,42 @@ describe('the deletion of 20,000 keys', () => {
   });
 
   it.each([
-    ['for two seconds after its last piece', 1500, 5, 9600],
-    ['for a minute at most', 1900, 31, 60_000],
-  ])('holds back a compaction %s', async (_, pauseMs, pieces, endMs) => {
+    ['for a minute while its client seems not to read', false, 0, 60_000],
+    ['for two seconds after its last piece if `defrag` waits', true, 5, 11_600],
+    ['for a minute at most', true, 31, 60_000],
+  ])('holds back a compaction %s', async (_, isDefragmented, pieces, endMs) => {
     const { machine, stream } = await watched();
     const clock = new VirtualClock();
     machine.watchers.clock = clock;
     await stream.next();
     compactLater(machine);
+    if (isDefragmented) answerTo(machine, { kind: 'defragment' });
 
     for (let left = pieces; left > 0; left--) {
-      clock.advance(pauseMs);
+      clock.advance(1900);
       expect((await stream.next()).events[0]?.previous).toBeDefined();
     }
 
-    clock.advance(endMs - pieces * pauseMs);
+    clock.advance(endMs - 1 - pieces * 1900);
+    expect(answerTo(machine, { kind: 'size' })).toMatchObject({ isSwept: false });
+    clock.advance(1);
     expect(answerTo(machine, { kind: 'size' })).toMatchObject({ isSwept: true });
   });
 
-  it('holds back a later compaction although it is compacted itself', async () => {
+  it('holds back a compaction for any time while its client waits for the server', async () => {
     const { machine, stream } = await watched();
+    const clock = new VirtualClock();
+    machine.watchers.clock = clock;
+    const first = stream.next();
+    compactLater(machine);
+
+    clock.advance(100_000);
+
+    expect(eventsOf([await first, ...(await restOf(stream))])).toHaveLength(KEYS);
+  });
+
+  it('holds back a later compaction although it is compacted itself', async () => {
+    const { machine, stream } = await watched({ prevKv: false });
     const first = await stream.next();
     answerTo(machine, compact(DELETED_AT));
     machine.watchers.clock = new VirtualClock();
@@ -294,22 +306,19 @@ describe('the deletion of 20,000 keys', () => {
     expect(eventsOf([first, ...(await restOf(stream))])).toHaveLength(KEYS);
   });
 
-  it('is reported as compacted when that wait ends on an idle store', async () => {
+  it('is reported as compacted if it is freed while it is measured', async () => {
     const sizeOf = vi.fn(protobufFormat.sizeOf);
     const { machine, stream } = await watched({ format: { ...protobufFormat, sizeOf } });
-    const clock = new VirtualClock();
-    machine.watchers.clock = clock;
-    compactLater(machine);
     const response = stream.next();
     while (sizeOf.mock.calls.length === 0) await turn();
 
-    clock.advance(60_000);
+    answerTo(machine, compact(DELETED_AT));
 
-    expect(await response).toMatchObject({ isCanceled: true });
+    expect(await response).toMatchObject({ isCanceled: true, compactRevision: DELETED_AT + 1, events: [] });
   });
 
   it('keeps no replaced store in memory while its client does not read', async () => {
-    const { machine, stream } = await watched();
+    const { machine, stream } = await watched({ format: gatewayFormat });
     await stream.next();
     const store = new WeakRef(machine.readable as object);
 
@@ -322,36 +331,45 @@ describe('the deletion of 20,000 keys', () => {
     expect((await restOf(stream)).at(-1)?.isCanceled).toBe(true);
   });
 
-  const parsedJson = (bytes: Buffer) => fromJsonString(WatchResponseSchema, `${bytes}`);
-  function messageOf(bytes: Buffer): Buffer {
-    expect(bytes.readUInt32BE(1)).toBe(bytes.length - 5);
-    return bytes.subarray(5);
-  }
-
-  describe.each<[string, WatchFormat, (bytes: Buffer) => WatchResponse]>([
-    ['protobuf', protobufFormat, (bytes) => fromBinary(WatchResponseSchema, messageOf(bytes))],
-    ['JSON', envelopedJsonFormat, (bytes) => parsedJson(messageOf(bytes))],
-    ['gateway', gatewayFormat, (bytes) => parsedJson(bytes.subarray('{"result":'.length, -2))],
-  ])('as %s', (_, format, parse) => {
-    it.each<[string, (machine: KeyValueMachine) => unknown, number]>([
-      ['is completed if it is compacted', (machine) => answerTo(machine, compact(DELETED_AT)), 0],
-      ['ends as canceled if a later revision is', compactLater, DELETED_AT + 1],
-      ['ends as canceled if a snapshot is installed', reinstall, DELETED_AT + 1],
-    ])('%s meanwhile', async (_, interfere, compactRevision) => {
-      const { machine, stream } = await watched({ format });
+  describe.each<[string, (machine: KeyValueMachine) => unknown]>([
+    ['its previous pairs are compacted', (machine) => answerTo(machine, compact(DELETED_AT))],
+    ['a later revision is compacted', compactLater],
+    ['a snapshot is installed', reinstall],
+  ])('if %s meanwhile', (_, interfere) => {
+    it('ends as canceled on the gateway', async () => {
+      const { machine, stream } = await watched({ format: gatewayFormat });
       const first = await stream.next();
 
       interfere(machine);
       const batch = { results: [first, ...(await restOf(stream))], bytes: 0 };
 
       const header = new HeaderWriter({ clusterId: 1n, memberId: 2n, raftTerm: 3n });
-      const { events, ...fields } = parse(Buffer.concat(format.encode(batch, header)));
-      const canceled = compactRevision > 0;
-      expect(fields).toMatchObject({ created: false, canceled, compactRevision: BigInt(compactRevision) });
-      expect([events.length, machine.watchers.count]).toEqual(
-        canceled ? [first.events.length, 1] : [KEYS, 2],
-      );
+      const json = Buffer.concat(gatewayFormat.encode(batch, header)).subarray('{"result":'.length, -2);
+      const { events, ...fields } = fromJsonString(WatchResponseSchema, `${json}`);
+      expect(fields).toMatchObject({ canceled: true, compactRevision: BigInt(DELETED_AT + 1) });
+      expect([events.length, machine.watchers.count]).toEqual([first.events.length, 1]);
     });
+
+    it.each([
+      ['protobuf', protobufFormat],
+      ['JSON', envelopedJsonFormat],
+    ])('is cut off as %s, which has announced its length', async (_, format) => {
+      const { machine, stream } = await watched({ format });
+      await stream.next();
+
+      interfere(machine);
+
+      await expect(stream.next()).rejects.toBe(CUT_OFF);
+    });
+  });
+
+  it('is completed although it is compacted, if its watch wants no previous pairs', async () => {
+    const { machine, stream } = await watched({ prevKv: false });
+    const first = await stream.next();
+
+    answerTo(machine, compact(DELETED_AT));
+
+    expect(eventsOf([first, ...(await restOf(stream))])).toHaveLength(KEYS);
   });
 
   it('ends its fragments with a cancellation if a later revision is compacted', async () => {

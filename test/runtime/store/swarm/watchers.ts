@@ -6,7 +6,7 @@ import type {
   LargeRevision,
   WatchedRange,
 } from '../../../../runtime/store/watch/change-reader.ts';
-import type { Watcher } from '../../../../runtime/store/watch/watchers.ts';
+import type { Watcher, Watchers } from '../../../../runtime/store/watch/watchers.ts';
 import { type Steps, WorkMeter } from '../../../../runtime/store/work-meter.ts';
 import { key } from '../kv-driver.ts';
 import { readGetters } from './members.ts';
@@ -43,7 +43,7 @@ export function* watch(replica: Replica): Steps {
         continue;
       }
       const batch = yield* readBatch(watcher, meter, random.chance(0.1) ? from + random.below(4) : undefined);
-      if (batch === undefined) return assertCompacted(watcher.next, replica.reference);
+      if (batch === undefined) return assertCompacted(watcher.next, range, replica.reference);
       assertBatch(batch, from, range, replica.reference);
       from = Math.max(from, batch.through + 1);
       mayHaveEvents = !watcher.isWaiting;
@@ -55,8 +55,13 @@ export function* watch(replica: Replica): Steps {
 
 /** Reads all events that the machine has. */
 export function assertSameEvents({ watchers }: Machine, reference: Reference): void {
-  const range = { ...EVERYTHING, prevKv: true, inOperationOrder: true };
-  const watcher = watchers.open(range, Math.max(1, watchers.firstWatchable), () => undefined);
+  assertEventsFrom(Math.max(1, watchers.firstWatchable), false, watchers, reference);
+  assertEventsFrom(reference.model.compactRevision + 1, true, watchers, reference);
+}
+
+function assertEventsFrom(first: number, prevKv: boolean, watchers: Watchers, reference: Reference): void {
+  const range = { ...EVERYTHING, prevKv, inOperationOrder: true };
+  const watcher = watchers.open(range, first, () => undefined);
   while (!watcher.isWaiting) {
     const from = watcher.next;
     const steps = readBatch(watcher, new WorkMeter(Number.POSITIVE_INFINITY));
@@ -101,9 +106,13 @@ function* readPieces(large: LargeRevision, meter: WorkMeter): Steps<KeyEvent[] |
   }
 }
 
-/** The compacted revision itself can be watched, unless it comes from a snapshot that does not list it. */
-function assertCompacted(revision: number, { model, unlisted, restoredCompactRevision }: Reference): void {
-  if (revision < model.compactRevision) return;
+/**
+ * The compacted revision itself can be watched, but not with its previous pairs, nor if it comes from a
+ * snapshot that does not list it.
+ */
+function assertCompacted(revision: number, { prevKv }: WatchedRange, reference: Reference): void {
+  const { model, unlisted, restoredCompactRevision } = reference;
+  if (revision < model.compactRevision + Number(prevKv)) return;
   const hasDeletions = model.changes.some((change) => change.revision === revision && !change.pair);
   const isListed = hasDeletions && revision > unlisted.compactRevision;
   assert(revision === restoredCompactRevision && !isListed, `Revision ${revision} is reported as compacted.`);
@@ -114,7 +123,7 @@ function assertBatch(batch: EventBatch, from: number, range: WatchedRange, refer
   const { model, unlisted } = reference;
   const actual = batch.events.map(({ kind, pair, previous }): Change => {
     const { key, modRevision: revision } = pair;
-    const isDue = range.prevKv && revision > model.compactRevision && pair.createRevision !== revision;
+    const isDue = range.prevKv && pair.createRevision !== revision;
     if (previous || isDue)
       assert.equal(pairAsString(previous), pairAsString(model.pairAt(key, revision - 1)));
     return { revision, key, ...(kind === 'put' && { pair }) };

@@ -3,9 +3,7 @@
  * history piece by piece as the client takes it, so a watcher never holds the whole revision.
  */
 import type { LargeRevision } from '../../../../store/watch/change-reader.ts';
-import type { Watchers } from '../../../../store/watch/watchers.ts';
 import type { WorkMeter } from '../../../../store/work-meter.ts';
-import { CHUNK_BYTES } from '../kv-responses/chunk-buffer.ts';
 import { type WatchFormat, type WatchResult, watchResult } from './watch-result.ts';
 
 /** A message's length has 32 bits. The rest is for the fields before the events. */
@@ -13,7 +11,7 @@ const MAX_EVENT_BYTES = 2 ** 32 - 1024;
 
 /**
  * - `pending`: there is nothing to send yet.
- * - `lost`: the revision can no longer be read, and nothing of it was sent.
+ * - `lost`: the rest of the revision can no longer be read.
  * - `tooLarge`: the revision does not fit into one message.
  */
 type NoPiece = 'pending' | 'lost' | 'tooLarge';
@@ -23,14 +21,8 @@ interface LargeWatchResponseOptions {
   /** Makes each piece a fragment, which is a message of its own. */
   readonly isFragmented: boolean;
   readonly sizeOf: WatchFormat['sizeOf'];
-  readonly watchers: Pick<Watchers, 'firstWatchable'>;
 }
 
-/**
- * A compaction may free events, or their previous pairs, after the response has begun. It is still
- * completed: with padding for what is gone, and a cancellation if events are gone. Resetting the stream would
- * cost its other watches their position, and some clients would resume after the revision.
- */
 export class LargeWatchResponse {
   readonly events: LargeRevision;
   /** True once a piece was returned. Nothing else can then be sent on the stream until the last one. */
@@ -38,7 +30,7 @@ export class LargeWatchResponse {
   readonly #options: LargeWatchResponseOptions;
   readonly #sizeOf: WatchFormat['sizeOf'];
   /** If the response begins with its length, the revision is read twice. */
-  #phase: 'measuring' | 'sending' | 'padding' | 'canceling' | 'complete';
+  #phase: 'measuring' | 'sending' | 'complete';
   /** The measured size of the events that are not sent yet. */
   #restBytes = 0;
 
@@ -54,18 +46,25 @@ export class LargeWatchResponse {
   }
 
   next(meter: WorkMeter): WatchResult | NoPiece {
-    if (this.#phase === 'padding' || this.#phase === 'canceling') return this.#padding();
     const events = this.events.next(meter);
-    if (events === undefined) {
-      if (!this.hasBegun) return 'lost';
-      this.#phase = 'canceling';
-      return this.#padding();
-    }
+    if (events === undefined) return 'lost';
     const bytes = this.#sizeOf?.(events) ?? 0;
     if (this.#phase === 'measuring') return this.#measure(bytes, meter);
     if (events.length === 0) return this.events.isRead ? 'lost' : 'pending';
-    if (this.events.isRead) this.#phase = bytes < this.#restBytes ? 'padding' : 'complete';
-    return this.#piece({ events }, bytes, 0);
+    // A compaction at this revision frees a put whose key the same transaction has deleted.
+    if (this.events.isRead && bytes < this.#restBytes) return 'lost';
+    if (this.events.isRead) this.#phase = 'complete';
+    return this.#piece({ events }, bytes);
+  }
+
+  /**
+   * Ends a response that has begun with the cancellation of its watch. Returns undefined if the response began
+   * with its length, because the client would wait for the missing bytes.
+   */
+  cancel(fields: Partial<WatchResult>): WatchResult | undefined {
+    if (this.#sizeOf !== undefined) return undefined;
+    this.#phase = 'complete';
+    return this.#piece(fields, 0);
   }
 
   #measure(bytes: number, meter: WorkMeter): NoPiece {
@@ -78,20 +77,10 @@ export class LargeWatchResponse {
     return 'pending';
   }
 
-  /** The fields of a cancellation fit, because they are shorter than any event. */
-  #padding(): WatchResult {
-    if (this.#restBytes > 2 * CHUNK_BYTES) return this.#piece({}, CHUNK_BYTES, CHUNK_BYTES);
-    // After a restore, the revision may not be compacted. But the new store may have it in another order.
-    const compactRevision = Math.max(this.#options.watchers.firstWatchable, this.events.revision + 1);
-    const fields = this.#phase === 'canceling' ? { isCanceled: true, compactRevision } : {};
-    this.#phase = 'complete';
-    return this.#piece(fields, this.#restBytes, this.#restBytes);
-  }
-
-  #piece(fields: Partial<WatchResult>, bytes: number, paddedBytes: number): WatchResult {
+  #piece(fields: Partial<WatchResult>, bytes: number): WatchResult {
     const { watchId, isFragmented } = this.#options;
     const { isComplete: isLast } = this;
-    const piece = { isFirst: !this.hasBegun, isLast, restBytes: this.#restBytes, paddedBytes };
+    const piece = { isFirst: !this.hasBegun, isLast, restBytes: this.#restBytes };
     this.hasBegun = true;
     this.#restBytes -= bytes;
     const position = isFragmented ? { isFragment: !isLast } : { piece };

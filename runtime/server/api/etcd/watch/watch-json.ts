@@ -69,11 +69,9 @@ class WatchJson {
   /** What follows the head, or the previous piece. It is ASCII. */
   rest(result: WatchResult): string {
     const { events, piece } = result;
-    const { isFirst = true, isLast = true, paddedBytes = 0 } = piece ?? {};
+    const { isFirst = true, isLast = true } = piece ?? {};
     if (events.length > 0) return `${isFirst ? '[' : ','}${this.list(events)}${isLast ? ']}' : ''}`;
-    if (isFirst) return '}';
-    const padded = this.#cancellation(result).padEnd(paddedBytes);
-    return isLast ? `]${padded}}` : padded;
+    return isFirst ? '}' : `]${this.#cancellation(result)}}`;
   }
 
   list(events: readonly KeyEvent[]): string {

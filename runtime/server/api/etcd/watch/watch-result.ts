@@ -15,7 +15,7 @@ export interface WatchResult {
   /** True if more events of the same revision follow in the next response. */
   readonly isFragment: boolean;
   readonly events: readonly KeyEvent[];
-  /** Present if `events` are only a piece of the response's events. The first piece has some. */
+  /** Present if `events` are only a piece of the response's events. Only a cancellation has none. */
   readonly piece: Piece | undefined;
 }
 
@@ -24,11 +24,6 @@ interface Piece {
   readonly isLast: boolean;
   /** The size of this piece and all later ones, by {@link WatchFormat.sizeOf}; 0 if the format has none. */
   readonly restBytes: number;
-  /**
-   * If a piece without events stands for those that are gone: the size to which it is padded. That includes
-   * the fields of a cancellation, which the last piece may have. It is never 1.
-   */
-  readonly paddedBytes: number;
 }
 
 /** An encoding of watch responses. */

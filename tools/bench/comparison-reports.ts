@@ -27,6 +27,7 @@ const KUBERNETES_ROWS = [
   'fanout:10@20',
   'fanout:10',
   'streams:5000',
+  'resume:5000',
   'idle',
   'start',
 ];

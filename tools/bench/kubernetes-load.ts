@@ -1,10 +1,12 @@
 /** The requests that Kubernetes sends: conditional updates, lists in pages, and watches. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import type { MessageInitShape } from '@bufbuild/protobuf';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import {
   Compare_CompareTarget,
   KV,
+  type WatchCreateRequestSchema,
   WatchRequestSchema,
   WatchResponseSchema,
 } from '../../runtime/server/api/protocol/rpc_pb.ts';
@@ -88,30 +90,29 @@ export async function pages(caller: GrpcCaller, objects: Collection) {
   });
 }
 
-/** Watchers of one range, with a stream on each connection. They count their events. */
+type WatchCreate = MessageInitShape<typeof WatchCreateRequestSchema>;
+
+/** Watchers with a stream on each connection. They count their events. */
 export class Watchers {
   readonly #count: number;
   #created = 0;
   #events = 0;
 
-  constructor(
-    callers: readonly GrpcCaller[],
-    count: number,
-    request: Collection['range'] & { prevKv: boolean },
-  ) {
+  /** @param requestOf Returns the request of the watcher with this number. */
+  constructor(callers: readonly GrpcCaller[], count: number, requestOf: (watcher: number) => WatchCreate) {
     this.#count = count;
-    const message = grpcMessage(WatchRequestSchema, {
-      requestUnion: { case: 'createRequest', value: request },
-    });
     const streams = callers.slice(0, count).map((caller) => caller.open('Watch/Watch', this.#receive));
-    for (let watcher = 0; watcher < count; watcher += 1) streams[watcher % streams.length]?.write(message);
+    for (let watcher = 0; watcher < count; watcher += 1) {
+      const requestUnion = { case: 'createRequest', value: requestOf(watcher) } as const;
+      streams[watcher % streams.length]?.write(grpcMessage(WatchRequestSchema, { requestUnion }));
+    }
   }
 
   untilCreated(): Promise<void> {
     return until(() => this.#count - this.#created, 'watchers were not created');
   }
 
-  /** Resolves when each watcher has received an event for each write. */
+  /** Resolves when each watcher has received this many events, on average. */
   untilDelivered(writes: number): Promise<void> {
     return until(() => writes * this.#count - this.#events, 'watch events are missing');
   }

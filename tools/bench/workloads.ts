@@ -3,11 +3,11 @@
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { defined } from '../../runtime/base/assert.ts';
-import { WatchRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
+import { KV, WatchRequestSchema } from '../../runtime/server/api/protocol/rpc_pb.ts';
 import { Subprocess } from '../lib/subprocess.ts';
 import { type ComparedCluster, withClusters } from './compared-cluster.ts';
 import { measureGoClient } from './go-client.ts';
-import { GrpcCaller, grpcMessage } from './grpc-caller.ts';
+import { GrpcCaller, grpcMessage, putKeys } from './grpc-caller.ts';
 import { GrpcLoad, KEY_RANGE, MAX_CONNECTIONS, type Operation, smallKeys, VALUE_BYTES } from './grpc-load.ts';
 import { Collection, OBJECT_BYTES, PAGE_KEYS, pages, updates, Watchers } from './kubernetes-load.ts';
 import { type LoadOptions, type MeasuredLoad, measureLoad, runLoad, type Send } from './load.ts';
@@ -42,6 +42,9 @@ export interface Workload<Cluster = ComparedCluster> {
 export type Timing = Pick<LoadOptions, 'warmupMs' | 'durationMs'>;
 
 const WATCHERS = 1000;
+/** What resuming watchers have missed, and the keys that most of it has changed. */
+const MISSED_CHANGES = 100_000;
+const STATUS_KEYS = 5000;
 /** The load of a small control plane. */
 const LOW_RATE = { clients: 8, perSecond: 200 };
 const pods = new Collection('/registry/pods/', 2000);
@@ -100,6 +103,10 @@ const kinds: Readonly<Record<string, Kind>> = {
   streams: {
     title: (count) => `Opening one of ${count} watch streams on a new single server`,
     measure: measureStreams,
+  },
+  resume: {
+    title: (count) => `Resuming one of ${count} watchers across ${MISSED_CHANGES} changes`,
+    measure: measureResumption,
   },
   idle: { title: () => 'One second without clients', measure: measureIdle, hasNoClient: true },
   start: {
@@ -204,7 +211,12 @@ async function measureSmallCalls(
 async function measureUpdates(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
   const measurement = await withCallers(cluster, options.clients, async (callers) => {
     const send = await updates(callers, pods, options.clients);
-    return measureRequests(cluster, options, send, new Watchers(callers, 1, { ...pods.range, prevKv: true }));
+    return measureRequests(
+      cluster,
+      options,
+      send,
+      new Watchers(callers, 1, () => ({ ...pods.range, prevKv: true })),
+    );
   });
   await cluster.compact();
   return measurement;
@@ -218,12 +230,7 @@ function measurePages(cluster: ComparedCluster, options: LoadOptions): Promise<M
 
 function measureFanOut(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
   return withCallers(cluster, MAX_CONNECTIONS, (callers) =>
-    measureSmallCalls(
-      cluster,
-      options,
-      'put',
-      new Watchers(callers, WATCHERS, { ...KEY_RANGE, prevKv: false }),
-    ),
+    measureSmallCalls(cluster, options, 'put', new Watchers(callers, WATCHERS, () => KEY_RANGE)),
   );
 }
 
@@ -298,6 +305,31 @@ function measureStreams({ program }: ComparedCluster, { clients: count, warmupMs
   const measureOn = (single: ComparedCluster) =>
     withCallers(single, 1, ([caller]) => measure(single, defined(caller)));
   return withClusters([program], ([single]) => measureOn(defined(single)), { size: 1 });
+}
+
+/** Like agents that reconnect: each watches a key or a prefix that has changed once, among many other changes. */
+async function measureResumption(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
+  const { clients: count, warmupMs } = options;
+  const keyOf = (agent: number) => Buffer.from(`/config/${agent}/version`);
+  const prefixOf = (agent: number) => ({
+    key: Buffer.from(`/config/${agent}/`),
+    rangeEnd: Buffer.from(`/config/${agent}0`),
+  });
+  const statusOf = (change: number) => Buffer.from(`/status/${change % STATUS_KEYS}`);
+  const measurement = await withCallers(cluster, MAX_CONNECTIONS, async (callers) => {
+    const writer = defined(callers[0]);
+    const { header } = await writer.request(KV.method.range, { key: keyOf(0) });
+    const startRevision = defined(header).revision + 1n;
+    await putKeys(writer, MISSED_CHANGES - count, { nameOf: statusOf, valueBytes: VALUE_BYTES });
+    await putKeys(writer, count, { nameOf: keyOf, valueBytes: VALUE_BYTES });
+    await pause(warmupMs);
+    const microseconds = await totalOf(cluster);
+    const rangeOf = (agent: number) => (agent % 2 === 0 ? { key: keyOf(agent) } : prefixOf(agent));
+    await new Watchers(callers, count, (agent) => ({ ...rangeOf(agent), startRevision })).untilDelivered(1);
+    return { cpuMicroseconds: ((await totalOf(cluster)) - microseconds) / count };
+  });
+  await cluster.compact();
+  return measurement;
 }
 
 /** Each busy process also ends when this process does. */

@@ -10,7 +10,7 @@ import { RaftHost, type RaftHostDependencies } from '../../../runtime/groups/raf
 import { labelOf } from '../../../runtime/node/open/hosts/group-label.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import { MemoryStorage } from '../../../runtime/raft/storage/memory-storage.ts';
-import { MemoryNetwork } from '../../../runtime/raft/transport/memory-transport.ts';
+import { MemoryNetwork, type MemoryPacket } from '../../../runtime/raft/transport/memory-transport.ts';
 import type { TableOptions } from '../../../runtime/tables/create-table.ts';
 import { InternalGroups } from '../../../runtime/tables/internal-groups.ts';
 import { followDirectoryMembers } from '../../../runtime/tables/shared-members.ts';
@@ -32,8 +32,13 @@ interface MemoryDisk {
 }
 
 export class VirtualHosts {
+  /** Decides which packets are dropped. Default: none. */
+  isLost: (packet: MemoryPacket) => boolean = () => false;
   readonly #clock = new VirtualClock();
-  readonly #network = new MemoryNetwork({ defer: (task) => this.#clock.defer(task) });
+  readonly #network = new MemoryNetwork({
+    defer: (task) => this.#clock.defer(task),
+    route: (packet, deliver) => void (this.isLost(packet) || this.#clock.defer(deliver)),
+  });
   /** All hosts can share it, because a label is read in the same turn in which it was decoded. */
   readonly #labels = new LabelledCodec();
   readonly #random = new SeededRandom(1, 'hosts');

@@ -54,6 +54,8 @@ export class NodeCluster {
   readonly network: MemoryNetwork;
   /** Decides which messages are lost. Default: none. */
   isLost: (packet: MemoryPacket) => boolean = () => false;
+  /** Delays single packets by this many milliseconds, so others overtake them. Default: 0. */
+  delayOf: (packet: MemoryPacket) => number = () => 0;
   /** The speed of each connection, which keeps the order of messages; null: unlimited. */
   bytesPerMs: number | null = null;
   /** Added to the time of each message, if `bytesPerMs` is set. */
@@ -83,6 +85,7 @@ export class NodeCluster {
     const defer = (task: () => void) => this.clock.defer(task);
     const route = (packet: MemoryPacket, deliver: () => void) => {
       if (this.isLost(packet)) return;
+      if (this.delayOf(packet) > 0) return void this.clock.startTimer(this.delayOf(packet), deliver);
       if (this.bytesPerMs !== null) return this.#travel(packet, this.bytesPerMs, deliver);
       for (let copy = 0; copy < copies; copy += 1) defer(deliver);
     };

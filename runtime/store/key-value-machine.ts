@@ -293,7 +293,9 @@ export class KeyValueMachine implements StateMachine {
   hasSpaceFor(bytes: number): boolean {
     if (this.#space === undefined) return true;
     const { store } = this.#state;
-    return store.bytes + bytes < this.#space.bytes && store.indexBytes < this.#space.indexBytes;
+    // Otherwise a compaction during a backup would make no room, and the disarmed alarm would return at once.
+    const pinnedBytes = store.isHistoryPinned ? Math.min(store.historyBytes, this.#space.bytes / 4) : 0;
+    return store.bytes - pinnedBytes + bytes < this.#space.bytes && store.indexBytes < this.#space.indexBytes;
   }
 
   /** The store, for the fast path of single-key reads. Undefined while a command is partly applied. */

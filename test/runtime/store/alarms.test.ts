@@ -119,3 +119,20 @@ describe('a machine with limited space', () => {
     expect(ask(machine, range('10001'))).toMatchObject({ kvs: [{ value: 'x'.repeat(1000) }] });
   });
 });
+
+it('compacted history that a backup pins leaves room for a quarter of the quota', () => {
+  const bytes = 8 * 2 ** 20;
+  const machine = new KeyValueMachine({ space: { bytes, indexBytes: bytes } });
+  const fill = () => {
+    while (machine.hasSpaceFor(0)) answerTo(machine, put('a', 'x'.repeat(100_000)));
+  };
+  fill();
+  const backup = machine.snapshot();
+
+  answerTo(machine, compact(machine.watchers.latest));
+  fill();
+
+  expect(machine.storeBytes / bytes).toBeCloseTo(1.25, 1);
+  backup.close();
+  expect(machine.hasSpaceFor(bytes / 2)).toBe(true);
+});

@@ -42,7 +42,10 @@ export class KvService {
     return this.#backend.respond(txnRequestOf(message, this.#backend.maxTxnOps), call);
   }
 
-  /** With `physical`, resolves when this server has freed the compacted history. */
+  /**
+   * With `physical`, resolves when this server has freed the compacted history. It does not wait for a reader
+   * that pins the history, such as a backup, which may take minutes.
+   */
   async compact(message: rpc.CompactionRequest, call: ClientRequest): Promise<rpc.CompactionResponse> {
     const revision = safeInteger(message.revision);
     const result = await this.#backend.ask('done', { kind: 'compact', revision }, call);
@@ -53,7 +56,7 @@ export class KvService {
   async #untilFreed(revision: number, call: ClientRequest): Promise<void> {
     for (;;) {
       const { compactRevision, isSwept } = await this.#backend.ask('size', { kind: 'size' }, call);
-      if (compactRevision >= revision && isSwept) return;
+      if (compactRevision >= revision && (isSwept || this.#backend.store?.isHistoryPinned)) return;
       await pause(SWEEP_CHECK_MS, call.signal);
     }
   }

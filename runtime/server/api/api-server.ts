@@ -176,7 +176,7 @@ export class ApiServer {
     const onWarning = options.onWarning ?? ((warning: string) => onFailure(new Error(warning)));
     this.#port = new SharedPort({
       handle: (request, response) => void this.#serve(request, response),
-      direct: new DirectCalls(services, counters.calls, scale),
+      direct: new DirectCalls(services, maxRequestBytes, counters.calls, scale),
       traffic: counters.clients,
       maxConnections: options.maxConnections ?? DEFAULT_MAX_CONNECTIONS,
       maxConcurrentStreams: options.maxConcurrentStreams,

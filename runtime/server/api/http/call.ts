@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { CallMemory, type ConnectionMemory } from '../../http2/call-memory.ts';
 import { ErrorCode } from '../../http2/frames.ts';
 import type { Http2Request, Http2Response } from '../../http2/serve-stream.ts';
+import { etcdError } from '../etcd/etcd-errors.ts';
 
 export type CallRequest = IncomingMessage | Http2Request;
 export type CallResponse = ServerResponse | Http2Response;
@@ -35,6 +36,15 @@ export const memoryOf = (call: CallRequest | CallResponse) =>
 
 /** Charges memory to the call until it ends. Returns false and cancels the call if there is no room. */
 export const hold = (call: CallRequest, bytes: number): boolean => memoryOf(call)?.hold(bytes) ?? true;
+
+/** A client at its limit of memory must still be able to cancel a watch, so small messages need no room. */
+const SMALL_MESSAGE_BYTES = 64 * 1024;
+
+/** Charges `moreBytes` for a streamed message of `bytes`. Throws etcd's error if there is no room for it. */
+export function chargeStreamed(memory: CallMemory | undefined, moreBytes: number, bytes: number): void {
+  if (bytes > SMALL_MESSAGE_BYTES && memory?.hasRoom === false) throw etcdError('tooManyRequests');
+  memory?.charge(moreBytes);
+}
 
 /** Aborts a response that cannot be completed. gRPC clients resume after this code, but not after CANCEL. */
 export function resetCall(response: CallResponse): void {

@@ -9,7 +9,9 @@ import {
 } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { isBytes, messageOf } from '../../../base/value-kinds.ts';
+import { etcdError } from '../etcd/etcd-errors.ts';
 import { BASE64, decodeBase64, isComplete, placeholderIndex, takeLongStrings } from './long-strings.ts';
+import { DEEPEST_MESSAGE } from './rpc/field-limits.ts';
 
 /** Matches the errors of the protobuf library about base64. */
 const BASE64_ERROR = /invalid base64 string$|expected Uint8Array/;
@@ -91,7 +93,10 @@ function notBase64(typeName: string, localName: string): ConnectError {
 export function requestOf<Request extends DescMessage>(schema: Request, body: string): MessageShape<Request> {
   const json = body.trim() === '' ? '{}' : withExactIntegers(body);
   try {
-    const message = fromJsonString(schema, json, { ignoreUnknownFields: true });
+    const message = fromJsonString(schema, json, {
+      ignoreUnknownFields: true,
+      recursionLimit: DEEPEST_MESSAGE,
+    });
     checkFieldNames(schema, JSON.parse(json));
     return message;
   } catch (cause) {
@@ -118,6 +123,8 @@ function withExactIntegers(json: string): string {
 
 function invalidArgument(cause: unknown): ConnectError {
   const reason = messageOf(cause);
+  // Only transactions can be nested.
+  if (reason.includes('maximum recursion depth')) return etcdError('tooManyOperations');
   const text = BASE64_ERROR.test(reason) ? `${reason}. ${BASE64_HINT}` : reason;
   return new ConnectError(text, Code.InvalidArgument, undefined, undefined, cause);
 }

@@ -2,7 +2,12 @@
 
 import { once } from 'node:events';
 import { connect, constants } from 'node:http2';
+import { create, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { expect, it, onTestFinished } from 'vitest';
+import {
+  type WatchCreateRequestSchema,
+  WatchRequestSchema,
+} from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import { beginCall, enveloped } from './raw-grpc.ts';
 import { serve } from './served.ts';
 
@@ -14,6 +19,11 @@ function ofSize(bytes: number): Buffer {
   const length = bytes - 4;
   const field = Buffer.of(0x7a, 0x80 | (length & 127), 0x80 | ((length >> 7) & 127), length >> 14);
   return enveloped(Buffer.concat([field, Buffer.alloc(length)]));
+}
+
+function creating(value: MessageInitShape<typeof WatchCreateRequestSchema>): Buffer {
+  const request = create(WatchRequestSchema, { requestUnion: { case: 'createRequest', value } });
+  return enveloped(Buffer.from(toBinary(WatchRequestSchema, request)));
 }
 
 async function connected() {
@@ -31,7 +41,11 @@ it.each<[string, string, Buffer[]]>([
   ['a frame for each byte', '0', Array.from(BOTH, (byte) => Buffer.of(byte))],
   ['an empty request', '0', [enveloped(Buffer.alloc(0)), BOTH]],
   ['more requests than its window holds', '0', [...Array(20).fill(ofSize(64 * 1024)), BOTH]],
-  ['too large a request', '8', [ofSize(64 * 1024 + 1)]],
+  ['a key of 66,000 bytes', '0', [creating({ key: Buffer.alloc(66_000, 'k') }), CANCEL]],
+  ['a key at the request limit', '0', [creating({ key: Buffer.alloc(1.5 * 2 ** 20, 'k') }), CANCEL]],
+  ['too large a request', '8', [ofSize(2 * 2 ** 20 + 1)]],
+  ['a request of 100,000 fields', '3', [enveloped(Buffer.alloc(200_000, '\x12\x00'))]],
+  ['a request of 100,000 filters', '3', [creating({ filters: Array(100_000).fill(0) })]],
   ['a truncated prefix', '3', [CREATE.subarray(0, 3)]],
   ['a truncated request', '3', [CREATE.subarray(0, -1)]],
   ['a request that cannot be decoded', '13', [enveloped(Buffer.of(0x0a, 9))]],

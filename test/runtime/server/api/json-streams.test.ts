@@ -79,6 +79,16 @@ describe('a stream of JSON objects', () => {
     expect([status, JSON.parse(text).code]).toEqual([400, 3]);
   });
 
+  it.each([66_000, 1.5 * 2 ** 20])('may watch a key of %i bytes', async (bytes) => {
+    const call = begin('/v3/watch');
+    call.on('error', () => undefined);
+    call.write(`{"create_request":{"key":"${Buffer.alloc(bytes, 'k').toString('base64')}"}}`);
+
+    const [response] = (await once(call, 'response')) as [IncomingMessage];
+
+    expect(`${await once(response, 'data')}`).toContain('"created":true');
+  });
+
   it('is rejected as soon as an object is too large', async () => {
     const call = begin('/v3/watch');
     call.on('error', () => undefined);

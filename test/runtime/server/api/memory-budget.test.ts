@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { DEFAULT_LIMITS } from '../../../../runtime/server/http2/connection-limits.ts';
 import { MemoryBudget } from '../../../../runtime/server/http2/memory-budget.ts';
@@ -210,3 +211,33 @@ it('probes are answered when no memory is left', async () => {
     200, 503,
   ]);
 });
+
+it.each([
+  ['gRPC', {}],
+  ['gRPC with a deadline', { 'grpc-timeout': '1H' }],
+  ['the gateway', { ':path': '/v3/watch', 'content-type': 'application/json' }],
+])(
+  'large watch requests that arrive through %s count, and are refused without room',
+  async (way, headers) => {
+    const { client, budget } = await served(4 * MIB);
+    const session = client();
+    const incomplete =
+      way === 'the gateway'
+        ? Buffer.from(`{"create_request":{"key":"${'a'.repeat(MIB)}`)
+        : enveloped(Buffer.alloc(MIB)).subarray(0, -1);
+
+    const refusals = Array.from({ length: 8 }, () => {
+      const stream = beginCall(session, '', { ':path': '/etcdserverpb.Watch/Watch', ...headers });
+      stream.on('error', () => {}).write(incomplete);
+      return new Promise((resolve) =>
+        stream.once('trailers', (all) => resolve(all['grpc-message'])).once('data', resolve),
+      );
+    });
+
+    expect(decodeURI(`${await Promise.race(refusals)}`)).toContain('too many requests');
+    // Node 20 corrupts its heap if a session with pending writes is destroyed within one of its callbacks.
+    await nextTurn();
+    session.destroy();
+    await expect.poll(() => budget.freeBytes).toBe(4 * MIB);
+  },
+);

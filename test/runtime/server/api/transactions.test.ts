@@ -1,12 +1,15 @@
 /** Transactions and compactions from etcd clients. */
+import { fromJsonString } from '@bufbuild/protobuf';
 import { type Client, createClient } from '@connectrpc/connect';
-import { createGrpcTransport } from '@connectrpc/connect-node';
+import { createConnectTransport, createGrpcTransport } from '@connectrpc/connect-node';
 import { Etcd3 } from 'etcd3';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import {
   Compare_CompareResult,
   Compare_CompareTarget,
   KV,
+  Maintenance,
+  TxnRequestSchema,
 } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
 import { base64, post, type Served, serve } from './served.ts';
 
@@ -158,6 +161,19 @@ describe('over gRPC', () => {
     expect(asked).toEqual(['propose', 'propose', 'propose', 'propose', 'readLocal']);
   });
 
+  it('a physical compaction does not wait for a backup, but a defragmentation does', async () => {
+    const maintenance = createClient(Maintenance, createGrpcTransport({ baseUrl: served.url }));
+    for (const value of ['1', '2']) await kv.put({ key: bytes('a'), value: bytes(value) });
+    const backup = served.node.snapshot();
+
+    await kv.compact({ revision: 3n, physical: true }, { timeoutMs: 5000 });
+
+    await expect(kv.range({ key: bytes('a'), revision: 2n })).rejects.toThrow('has been compacted');
+    await expect(maintenance.defragment({}, { timeoutMs: 50 })).rejects.toMatchObject({ code: 4 });
+    backup.close();
+    await maintenance.defragment({});
+  });
+
   it('a physical compaction that this server cannot confirm ends at the client’s deadline', async () => {
     await kv.put({ key: bytes('a') });
     served.node.isLagging = true;
@@ -210,4 +226,49 @@ it('the gateway handles transactions with exactly the same bytes as grpc-gateway
   expect(first).toEqual([200, `{${header(2)},"succeeded":true,"responses":[${put}]}`]);
   expect(second).toEqual([200, `{${header(3)},"responses":[${answers}]}`]);
   expect(compacted).toEqual([200, `{${header(3)}}`]);
+});
+
+/** The innermost transaction is empty. */
+const nestedJson = (levels: number) =>
+  `${'{"success":[{"requestTxn":'.repeat(levels)}{}${'}]}'.repeat(levels)}`;
+
+it.each([
+  [128, 200, '"succeeded":true'],
+  [129, 400, 'too many operations in txn request'],
+  [2000, 400, 'too many operations in txn request'],
+  [20_000, 400, 'too many operations in txn request'],
+  [100_000, 400, 'request is too large'],
+])('the gateway responds to %i levels of transactions with the status %i', async (levels, status, text) => {
+  expect(await post(`${served.url}/v3/kv/txn`, nestedJson(levels))).toEqual([
+    status,
+    expect.stringContaining(text),
+  ]);
+});
+
+it.each([
+  ['gRPC', (baseUrl: string) => createGrpcTransport({ baseUrl, binaryOptions: { recursionLimit: 300 } })],
+  [
+    'Connect with JSON',
+    (baseUrl: string) =>
+      createConnectTransport({
+        baseUrl,
+        httpVersion: '1.1',
+        useBinaryFormat: false,
+        jsonOptions: { recursionLimit: 300 },
+      }),
+  ],
+])('%s takes 128 levels of transactions', async (_, transportTo) => {
+  const message = fromJsonString(TxnRequestSchema, nestedJson(128), { recursionLimit: 300 });
+
+  const response = await createClient(KV, transportTo(served.url)).txn(message);
+
+  expect(response.succeeded).toBe(true);
+});
+
+it('the gateway takes a transaction near the size limit, although it has 3,888 operations', async () => {
+  const put = (key: string) => ({ request_put: { key: base64(key), value: base64('v'.repeat(390)) } });
+  const txn = (at: number) => ({ success: Array.from({ length: 80 }, (_, each) => put(`${at}/${each}`)) });
+  const success = Array.from({ length: 48 }, (_, at) => ({ request_txn: txn(at) }));
+
+  expect((await post(`${served.url}/v3/kv/txn`, { success }))[0]).toBe(200);
 });

@@ -28,7 +28,7 @@ export class JsonGateway {
   readonly #services: Services;
 
   constructor(services: Services, maxRequestBytes: number, counters: CallCounters, scale = 1) {
-    this.#maxBodyBytes = bodyBytesFor(maxRequestBytes);
+    this.#maxBodyBytes = bodyBytesFor(maxRequestBytes, scale);
     this.#services = services;
     this.#calls = gatewayCalls(services, counters, scale);
     this.#streams = gatewayStreams(services);
@@ -131,11 +131,11 @@ export function errorBody(code: Code, text: string): unknown {
 }
 
 /**
- * The body size limit for a request size limit: base64 takes four characters for three bytes, and 64 KiB is
- * ample for the rest of the JSON.
+ * The body size limit for a request size limit: base64 takes four characters for three bytes. The rest is for
+ * the names of fields: over 100 bytes for each operation that a transaction may have.
  */
-function bodyBytesFor(requestBytes: number): number {
-  return Math.ceil(requestBytes / 3) * 4 + 64 * 1024;
+function bodyBytesFor(requestBytes: number, scale: number): number {
+  return Math.ceil(requestBytes / 3) * 4 + scale * 512 * 1024;
 }
 
 /**

@@ -5,7 +5,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { DescMessage, MessageShape } from '@bufbuild/protobuf';
 import { etcdError } from '../../etcd/etcd-errors.ts';
-import type { CallRequest } from '../call.ts';
+import { type CallRequest, chargeStreamed, memoryOf } from '../call.ts';
 import { readRequest } from '../json-request.ts';
 
 /** Throws a ConnectError at the first object that is not valid. */
@@ -23,8 +23,10 @@ export async function* objectsIn(request: CallRequest, maxBytes: number): AsyncG
   // Without `destroyOnReturn: false`, the iterator would close the connection if the response ends before the
   // request.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    const before = splitter.rest.length;
     yield* splitter.add(decoder.write(chunk));
     if (splitter.rest.length > maxBytes) throw etcdError('requestTooLarge');
+    chargeStreamed(memoryOf(request), splitter.rest.length - before, splitter.rest.length);
   }
   if (splitter.rest.trim() !== '') yield splitter.rest;
 }

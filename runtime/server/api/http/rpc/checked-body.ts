@@ -14,12 +14,14 @@ import {
 } from '@connectrpc/connect';
 import { defined } from '../../../../base/assert.ts';
 import { etcdError } from '../../etcd/etcd-errors.ts';
-import { type CallRequest, hold } from '../call.ts';
+import { WatchRequestSchema } from '../../protocol/rpc_pb.ts';
+import { type CallRequest, hold, memoryOf } from '../call.ts';
 import { readRequest } from '../json-request.ts';
 import { turnAfterCopy } from '../turn-after-copy.ts';
 import { hasTooManyFields } from './field-limits.ts';
 import { isGrpcType } from './grpc-format.ts';
 import { gzipCompression } from './gzip-compression.ts';
+import { MessageReader } from './message-reader.ts';
 
 /** Smaller messages are passed on unchecked. */
 const SMALL_BYTES = 16 * 1024;
@@ -78,6 +80,27 @@ export async function* checkedBody(
   else yield* checked({ request, body, isEnveloped, isCompressed }, options);
 }
 
+/** Like `checkedBody`, for each message of a watch stream. */
+export async function* checkedWatchBody(
+  request: CallRequest,
+  received: AsyncIterable<Uint8Array>,
+  maxBytes: number,
+): AsyncGenerator<Uint8Array> {
+  const reader = new MessageReader(memoryOf(request), maxBytes);
+  for await (const chunk of received)
+    for (const body of reader.add(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length))) {
+      const message = await messageIn(body.subarray(ENVELOPE_BYTES), body[0] === COMPRESSED, maxBytes);
+      if (message !== undefined && message.length > SMALL_BYTES) {
+        if (isJson(request)) await readRequest(WatchRequestSchema, Buffer.from(message).toString());
+        else if (hasTooManyFields(WatchRequestSchema, message)) throw etcdError('tooManyOperations');
+      }
+      yield body;
+    }
+  reader.end();
+}
+
+const isJson = (request: CallRequest) => request.headers['content-type']?.includes('json') ?? false;
+
 interface HeldBody {
   readonly request: CallRequest;
   readonly body: Uint8Array;
@@ -90,9 +113,8 @@ async function* checked(
   { schema, values, maxBytes, scale }: MessageOptions,
 ): AsyncGenerator<Uint8Array> {
   const message = await messageIn(isEnveloped ? body.subarray(ENVELOPE_BYTES) : body, isCompressed, maxBytes);
-  const isJson = request.headers['content-type']?.includes('json') ?? false;
-  if (message === undefined || (isJson && message.length <= SMALL_BYTES)) return yield body;
-  if (!isJson) {
+  if (message === undefined || (isJson(request) && message.length <= SMALL_BYTES)) return yield body;
+  if (!isJson(request)) {
     if (hasTooManyFields(schema, message, scale)) throw etcdError('tooManyOperations');
     return yield body;
   }

@@ -37,7 +37,10 @@ export function routerRequest(
   request: CallRequest,
   response: CallResponse,
   message: Omit<MessageOptions, 'values'> | null,
-): UniversalServerRequest & { readonly contextValues: ContextValues } {
+): UniversalServerRequest & {
+  readonly contextValues: ContextValues;
+  readonly body: AsyncIterable<Uint8Array>;
+} {
   const contextValues = createContextValues();
   const body = isGrpcType(request.headers['content-type']) ? inKnownFormats(request) : request;
   return {

@@ -33,6 +33,7 @@ import { DirectWatch } from './direct-watch.ts';
 import { hasTooManyFields } from './field-limits.ts';
 import { CONTENT_TYPE, responseHead, trailersOf } from './grpc-format.ts';
 import { sendLargeResponse } from './large-response.ts';
+import { ENVELOPE_BYTES } from './rpc-handler.ts';
 
 const CONTENT_TYPES: ReadonlySet<unknown> = new Set(['application/grpc', 'application/grpc+proto']);
 const ENCODINGS: ReadonlySet<unknown> = new Set([undefined, 'identity']);
@@ -47,11 +48,11 @@ export class DirectCalls {
   readonly #methods = new Map<string, DirectCallOptions>();
   readonly #beginWatch: (stream: ServerStream) => void;
 
-  constructor(services: Services, counters: CallCounters, scale = 1) {
+  constructor(services: Services, maxRequestBytes: number, counters: CallCounters, scale = 1) {
     const { kv, fastReads, fastPuts, clientOf } = services;
     const watches = counters.method(WATCH_PATH);
     this.#beginWatch = (stream) => {
-      stream.receiver = new DirectWatch(stream, services, watches);
+      stream.receiver = new DirectWatch(stream, services, watches, maxRequestBytes + ENVELOPE_BYTES);
     };
     const methods: Readonly<Record<string, Pick<DirectCallOptions, 'method' | 'fastMethod'>>> = {
       Range: {

@@ -3,27 +3,29 @@
  * much as the watch. Some clients open a stream for each watch, and thousands at once after a reconnect.
  */
 
-import { Code, ConnectError } from '@connectrpc/connect';
+import type { ConnectError } from '@connectrpc/connect';
 import { createMethodSerializationLookup } from '@connectrpc/connect/protocol';
 import { defined } from '../../../../base/assert.ts';
 import { ErrorCode } from '../../../http2/frames.ts';
 import type { ServerStream, StreamReceiver } from '../../../http2/server-stream.ts';
+import { etcdError } from '../../etcd/etcd-errors.ts';
 import { PREFIX_BYTES } from '../../etcd/kv-responses/protobuf-fields.ts';
 import type { Services } from '../../etcd/services/services.ts';
 import { protobufFormat } from '../../etcd/watch/watch-protobuf.ts';
 import type { WatchOutput } from '../../etcd/watch/watch-service.ts';
 import type { CountedMethod } from '../../pages/metrics/call-counters.ts';
-import { Watch, type WatchRequest } from '../../protocol/rpc_pb.ts';
+import { Watch, type WatchRequest, WatchRequestSchema } from '../../protocol/rpc_pb.ts';
+import { hasTooManyFields } from './field-limits.ts';
 import { responseHead, trailersOf, unexpectedFormat } from './grpc-format.ts';
-import { LARGEST_STREAMED_REQUEST } from './rpc-handler.ts';
+import { MessageReader } from './message-reader.ts';
 
-const limits = { readMaxBytes: LARGEST_STREAMED_REQUEST, writeMaxBytes: 0 };
+/** MessageReader checks the size. */
+const limits = { readMaxBytes: Number.POSITIVE_INFINITY, writeMaxBytes: 0 };
 const { parse } = createMethodSerializationLookup(Watch.method.watch, undefined, undefined, limits).getI(
   true,
 );
 /** The measured memory of an idle stream, beyond that of every call. */
 const STREAM_BYTES = 6 * 1024;
-const NOTHING: Buffer = Buffer.alloc(0);
 
 export class DirectWatch implements StreamReceiver, WatchOutput {
   readonly format = protobufFormat;
@@ -36,7 +38,7 @@ export class DirectWatch implements StreamReceiver, WatchOutput {
   #onSent: (() => void) | undefined;
   #status: number | undefined;
 
-  constructor(stream: ServerStream, { watch, clientOf }: Services, counted: CountedMethod) {
+  constructor(stream: ServerStream, { watch, clientOf }: Services, counted: CountedMethod, maxBytes: number) {
     this.#stream = stream;
     this.#counted = counted;
     counted.started += 1;
@@ -50,7 +52,7 @@ export class DirectWatch implements StreamReceiver, WatchOutput {
       this.#status = error?.code ?? 0;
       if (!stream.closed) stream.end(trailersOf(error));
     };
-    this.#stop = watch.watchDirectly(this.#requests(), call, this, end);
+    this.#stop = watch.watchDirectly(this.#requests(maxBytes), call, this, end);
   }
 
   onData(chunk: Buffer): void {
@@ -83,28 +85,28 @@ export class DirectWatch implements StreamReceiver, WatchOutput {
     this.#stream.close(ErrorCode.internalError);
   }
 
-  async *#requests(): AsyncGenerator<WatchRequest> {
+  async *#requests(maxBytes: number): AsyncGenerator<WatchRequest> {
     const stream = this.#stream;
-    let bytes = NOTHING;
+    const reader = new MessageReader(stream, maxBytes);
     while (!stream.closed) {
-      const end = endOfMessage(bytes);
-      if (end <= bytes.length) {
-        yield parse(bytes.subarray(PREFIX_BYTES, end));
-        stream.charge(-end);
-        // An empty view would keep the whole packet in memory.
-        bytes = end === bytes.length ? NOTHING : bytes.subarray(end);
-      } else if (this.#unread.length > 0) bytes = this.#readOnto(bytes);
-      else if (!stream.hasRequest) await this.#arrival();
-      else if (bytes.length === 0) return;
-      else throw new ConnectError('protocol error: incomplete envelope', Code.InvalidArgument);
+      if (this.#unread.length > 0) yield* this.#requestsInChunk(reader);
+      else if (stream.hasRequest) return reader.end();
+      else await this.#arrival();
     }
   }
 
   /** A chunk returns to the flow-control window only now, which bounds the unread ones. */
-  #readOnto(bytes: Buffer): Buffer {
+  *#requestsInChunk(reader: MessageReader): Generator<WatchRequest> {
     const chunk = defined(this.#unread.shift());
     this.#stream.release(chunk.length);
-    return bytes.length === 0 ? chunk : Buffer.concat([bytes, chunk]);
+    for (const message of reader.add(chunk)) {
+      if (this.#stream.closed) return;
+      if (message[0] !== 0) throw unexpectedFormat(message.readUInt8(0));
+      const bytes = message.subarray(PREFIX_BYTES);
+      if (hasTooManyFields(WatchRequestSchema, bytes)) throw etcdError('tooManyOperations');
+      yield parse(bytes);
+    }
+    this.#stream.charge(-chunk.length);
   }
 
   #arrival(): Promise<void> {
@@ -112,14 +114,4 @@ export class DirectWatch implements StreamReceiver, WatchOutput {
       this.#onArrival = resolve;
     });
   }
-}
-
-/** Where the first message ends, as far as its prefix has arrived. Throws if the prefix is unacceptable. */
-function endOfMessage(bytes: Buffer): number {
-  if (bytes.length < PREFIX_BYTES) return PREFIX_BYTES;
-  if (bytes[0] !== 0) throw unexpectedFormat(bytes.readUInt8(0));
-  const length = bytes.readUInt32BE(1);
-  if (length <= LARGEST_STREAMED_REQUEST) return PREFIX_BYTES + length;
-  const reason = `message size ${length} is larger than configured readMaxBytes ${LARGEST_STREAMED_REQUEST}`;
-  throw new ConnectError(reason, Code.ResourceExhausted);
 }

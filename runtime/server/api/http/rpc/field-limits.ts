@@ -9,8 +9,12 @@ const MAX_FIELDS = 65_536;
 const MAX_MESSAGES = 16_384;
 /** The highest `--max-txn-ops` whose transactions stay within these limits, and those of the JSON parser. */
 const OPERATIONS_PER_SCALE = 2048;
-/** The parser refuses deeper nesting. */
-const DEEPEST = 600;
+/**
+ * The recursion limit of the protobuf parser. Transactions may be nested 128 deep, and each level takes two
+ * messages. The limit is well above that, so that the store, not the parser, rejects a transaction that is
+ * slightly too deep, with etcd's error.
+ */
+export const DEEPEST_MESSAGE = 600;
 
 const VARINT = 0;
 const FIXED64 = 1;
@@ -46,15 +50,20 @@ class ElementCounter {
       if (this.#fields > MAX_FIELDS * this.#scale || this.#messages > MAX_MESSAGES * this.#scale)
         return false;
       const tag = this.#varint();
-      const inner = (tag & 7) === LENGTH && depth < DEEPEST ? messageIn(schema, tag >>> 3) : undefined;
+      const inner =
+        (tag & 7) === LENGTH && depth < DEEPEST_MESSAGE ? messageIn(schema, tag >>> 3) : undefined;
       if (inner === undefined) {
+        const start = this.#at;
         this.#skip(tag & 7);
+        // Each byte of a packed list, such as the filters of a watch, may be an element.
+        if (schema.fields.some((each) => each.number === tag >>> 3 && 'packed' in each && each.packed))
+          this.#fields += this.#at - start;
       } else {
         const length = this.#varint();
         if (!this.count(inner, Math.min(end, this.#at + length), depth + 1)) return false;
       }
     }
-    return true;
+    return this.#fields <= MAX_FIELDS * this.#scale;
   }
 
   #skip(wireType: number): void {

@@ -17,13 +17,7 @@ import type { KvResponse, MessageChunks } from '../../etcd/kv-responses/kv-respo
 import { PREFIX_BYTES, writePrefix } from '../../etcd/kv-responses/protobuf-fields.ts';
 import type { CallResponse } from '../call.ts';
 import { sendRouterStream } from './connect-adapter.ts';
-
-/**
- * The recursion limit of the protobuf parser. Transactions may be nested 128 deep, and each level takes two
- * messages. The limit is well above that, so that the store, not the parser, rejects a transaction that is
- * slightly too deep, with etcd's error.
- */
-export const DEEPEST_MESSAGE = 600;
+import { DEEPEST_MESSAGE } from './field-limits.ts';
 
 export interface PendingResponse {
   readonly answer: KvResponse;

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { connect } from 'node:http2';
+import { type ClientHttp2Stream, connect, constants } from 'node:http2';
 import type { Readable } from 'node:stream';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { expect, it, onTestFinished } from 'vitest';
@@ -110,7 +110,7 @@ it.each(['gRPC', 'gateway'] as const)('all %s watchers get it, although one does
   expect([count(Buffer.concat(kept)), new Set(sizes).size]).toEqual([keys, 1]);
 });
 
-it('a compaction does not wait for a client that stops reading, which is told when it reads again', async () => {
+it('defrag does not wait for a client that stops reading, whose stream is reset so that it resumes', async () => {
   const { url, call } = await serverWith(20_000, 256);
   const stream = await grpcWatch(url);
   await call('deleterange', PREFIX);
@@ -118,12 +118,8 @@ it('a compaction does not wait for a client that stops reading, which is told wh
   const revision = await call('put', { key: base64('later') });
 
   await call('compaction', { revision, physical: true });
+  const { ok } = await fetch(`${url}/v3/maintenance/defragment`, { method: 'POST', body: '{}' });
 
-  let bytes = Buffer.alloc(0);
-  for await (const chunk of stream) {
-    bytes = Buffer.concat([bytes, chunk]);
-    if (transports.gRPC.isComplete(bytes, chunk, bytes.length)) break;
-  }
-  const { canceled, compactRevision } = fromBinary(WatchResponseSchema, bytes.subarray(5));
-  expect([canceled, compactRevision]).toEqual([true, BigInt(revision)]);
+  await new Promise((resolve) => stream.on('close', resolve).resume());
+  expect([ok, (stream as ClientHttp2Stream).rstCode]).toEqual([true, constants.NGHTTP2_INTERNAL_ERROR]);
 });

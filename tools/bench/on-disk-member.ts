@@ -31,20 +31,11 @@ const CHUNK_BYTES = 256 * 1024;
 const POLL_MS = 50;
 
 const { example, isBaseline, ...options } = workerOptions<OnDiskMemberOptions>();
-const { sqliteMachine, encode, decode } = await importSqliteExample(example);
+const { SqliteMachine, migrate, read, sql, write: writeRows } = await importSqliteExample(example);
 
-const machine = sqliteMachine({
-  schema: 'CREATE TABLE items (id INTEGER PRIMARY KEY, body TEXT NOT NULL) STRICT',
-  commands: {
-    put(sql, firstId: number | null, ...bodies: string[]) {
-      for (const [at, body] of bodies.entries())
-        sql('REPLACE INTO items VALUES (?, ?)', firstId === null ? null : firstId + at, body);
-    },
-  },
-  queries: {
-    size: (sql) => sql('SELECT page_count * page_size AS bytes FROM pragma_page_count, pragma_page_size')[0],
-  },
-});
+const machine = new SqliteMachine();
+const MIGRATIONS = [[sql`CREATE TABLE items (id INTEGER PRIMARY KEY, body TEXT NOT NULL) STRICT`]];
+const SIZE = sql`SELECT page_count * page_size AS bytes FROM pragma_page_count, pragma_page_size`;
 
 /** The next connection that runs a statement. The machine keeps its own to itself, and refuses a COMMIT. */
 function nextConnection(): Promise<{ exec(text: string): void }> {
@@ -81,7 +72,12 @@ async function baseline(): Promise<StateMachine> {
     };
     return { next, close: () => undefined };
   };
-  return { ...machine, snapshot };
+  return {
+    apply: (command) => machine.apply(command),
+    query: (request) => machine.query(request),
+    restore: () => machine.restore(),
+    snapshot,
+  };
 }
 
 const stateMachine = new SessionMachine(isBaseline ? await baseline() : onDisk(machine));
@@ -96,6 +92,7 @@ function cpuMs(): number {
 async function write({ rows = Infinity, rowsPerSecond = Infinity, untilSave, hotRows }: Load) {
   isWriting = true;
   const session = await openSession(node);
+  await migrate(session, MIGRATIONS);
   const before = { ...node.status(), nowMs: performance.now() };
   const isSaved = () => untilSave && node.status().snapshotIndex > before.lastApplied;
   let written = 0;
@@ -108,9 +105,9 @@ async function write({ rows = Infinity, rowsPerSecond = Infinity, untilSave, hot
       const earlyMs = before.nowMs + (1000 * written) / rowsPerSecond - performance.now();
       if (earlyMs > 0) await pause(earlyMs);
       // SQLite would skip a write that changes nothing.
-      const bodies = Array(ROWS_PER_COMMAND).fill(String(Math.random()).padEnd(1000, 'x'));
-      const { error } = decode(await session.propose(encode(['put', firstId, ...bodies])));
-      if (error !== undefined) throw new Error(error);
+      const body = String(Math.random()).padEnd(1000, 'x');
+      const put = (at: number) => sql`REPLACE INTO items VALUES (${firstId && firstId + at}, ${body})`;
+      await writeRows(session, ...Array.from({ length: ROWS_PER_COMMAND }, (_, at) => put(at)));
       longestPauseMs = Math.max(longestPauseMs, performance.now() - acknowledgedMs);
       acknowledgedMs = performance.now();
     }
@@ -129,7 +126,7 @@ const calls = {
     isWriting = false;
   },
   /** A linearizable read. */
-  dataBytes: async () => (decode(await node.read(encode(['size']))).value as { bytes: number }).bytes,
+  dataBytes: async () => Number((await read(node, SIZE))[0]?.[0]?.bytes),
   async add(id: string, address: string) {
     await node.reconfigure([{ kind: 'addFutureVoter', id, address }]);
   },

@@ -7,21 +7,34 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { DiskMachine } from '../../runtime/raft/disk-machine.ts';
 
-export type Sql = (text: string, ...values: unknown[]) => unknown[];
-type Procedures = Record<string, (sql: Sql, ...values: never[]) => unknown>;
+export type Row = Record<string, unknown>;
 
-export interface Definition {
-  readonly schema: string;
-  readonly commands: Procedures;
-  readonly queries: Procedures;
-  readonly unchecked?: boolean;
+export interface Statement {
+  readonly parts: readonly [text: string, values: readonly unknown[], failure?: string];
+  orFail(message: string): Statement;
 }
 
+/** A subclass can override `apply` only if it is declared as a method. */
+export interface SqliteMachine extends DiskMachine {
+  apply(command: Uint8Array): Uint8Array;
+}
+
+type Writer = { propose(command: Uint8Array): Promise<Uint8Array> };
+type Reader = { read(query: Uint8Array): Promise<Uint8Array> };
+type Transfer = { payer: string; payee: string; amount: number; memo: string };
+
 export interface SqliteExample {
-  readonly bank: Definition;
-  sqliteMachine(...definitions: Definition[]): DiskMachine;
-  encode(request: readonly unknown[]): Uint8Array;
-  decode(result: Uint8Array): { readonly value?: unknown; readonly error?: string };
+  readonly SqliteMachine: new () => SqliteMachine;
+  readonly Statement: new (text: string, values: readonly unknown[]) => Statement;
+  sql(texts: TemplateStringsArray, ...values: unknown[]): Statement;
+  encode(statements: readonly Statement[]): Uint8Array;
+  decode(result: Uint8Array): Row[][];
+  write(session: Writer, ...statements: Statement[]): Promise<Row[][]>;
+  read(node: Reader, ...statements: Statement[]): Promise<Row[][]>;
+  migrate(session: Writer, migrations: readonly Statement[][]): Promise<void>;
+  /** The bank. */
+  readonly migrations: Statement[][];
+  transfer(session: Writer, transfer: Transfer): Promise<void>;
 }
 
 /** Where `npm run compile` puts the example, from the root of the repository. */
@@ -30,5 +43,5 @@ export const SQLITE_EXAMPLE = 'dist/docs/library/sqlite';
 /** `folder` is the absolute path of `SQLITE_EXAMPLE`. */
 export async function importSqliteExample(folder: string): Promise<SqliteExample> {
   const load = (name: string) => import(pathToFileURL(join(folder, name)).href);
-  return { ...(await load('sqlite-machine.js')), ...(await load('bank.js')) };
+  return { ...(await load('sqlite-machine.js')), ...(await load('sql.js')), ...(await load('bank.js')) };
 }

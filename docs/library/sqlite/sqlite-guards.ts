@@ -1,16 +1,15 @@
-/** Runs the SQL of procedures, and refuses what would differ between members or after a restart. */
+/** Runs statements, and refuses what would differ between members or after a restart. */
 
 import type { DatabaseSync, SQLOutputValue, StatementSync } from 'node:sqlite';
+import { type Statement, toJson } from './sql.js';
 import { sqlite } from './sqlite-files.js';
+import { Limits, unwatchTables, watchTables } from './sqlite-limits.js';
+import { withoutSteps, withSteps } from './sqlite-loops.js';
 
-/** An integer is read as a bigint only if a number cannot hold it. */
-export type Value = string | number | bigint | Uint8Array | null;
-export type Sql = (text: string, ...values: Value[]) => unknown[];
-/** Whose SQL is running. A migration counts as a command. For 'unchecked', see `Definition`. */
-export type Mode = 'command' | 'query' | 'unchecked';
+type Mode = 'command' | 'query';
 
 /** Every member refuses the same command, so this is a result and not a fault. */
-export class Refusal extends Error {
+class Refusal extends Error {
   constructor(reason: string) {
     super(`Refused: ${reason}`);
   }
@@ -18,11 +17,17 @@ export class Refusal extends Error {
 
 /** SQLITE_ERROR, SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH and SQLITE_RANGE. */
 const DETERMINISTIC_CODES = [1, 18, 19, 20, 25];
+/** A statement has written to an R-tree while reading it. */
+const SQLITE_LOCKED_VTAB = 518;
 
-/** An error without a code of SQLite is a refusal, or comes from the command's own code. */
+/**
+ * Whether every member gets this error. The other codes tell of one member's disk, memory, locks or files.
+ * An error without a code is a refusal, or is about a value that SQLite cannot take.
+ */
 export function isDeterministic(error: unknown): boolean {
-  const { errcode } = Object(error);
-  return errcode === undefined || DETERMINISTIC_CODES.includes(errcode & 0xff);
+  const { errcode, message } = Object(error);
+  if (errcode === undefined) return !(error instanceof RangeError && /allocation|call stack/.test(message));
+  return errcode === SQLITE_LOCKED_VTAB || DETERMINISTIC_CODES.includes(errcode & 0xff);
 }
 
 /**
@@ -30,12 +35,12 @@ export function isDeterministic(error: unknown): boolean {
  * constraint or a foreign key to raft_save would fail the next save, and EXPLAIN shows memory addresses.
  * SQL has no other spelling for a word, so comments and line breaks cannot hide one.
  */
-export function refuseWords(text: string): void {
+function refuseWords(text: string): void {
   const [word] = /\b(ROLLBACK|DEFERRED|EXPLAIN|raft_save)\b/i.exec(text) ?? [];
   if (word === undefined) return;
   throw new Refusal(
-    `a schema or command may not contain the word ${word}. Use ABORT and immediate constraints. ` +
-      "Reword a name or comment; pass a string as an argument, or split it with '||'.",
+    `a command may not contain the word ${word}. Use ABORT and immediate constraints. ` +
+      "Reword a name or comment; pass a string as a value, or split it with '||'.",
   );
 }
 
@@ -87,18 +92,20 @@ const codes: Record<string, number> = { ...sqlite.constants };
 const actions = (names: string) => new Set(names.split(' ').map((name) => codes[`SQLITE_${name}`]));
 const DATA = actions('SELECT READ INSERT UPDATE DELETE FUNCTION RECURSIVE PRAGMA');
 const TABLES = actions('CREATE_TABLE DROP_TABLE ALTER_TABLE CREATE_VTABLE DROP_VTABLE');
-const OBJECTS = actions('CREATE_INDEX DROP_INDEX REINDEX CREATE_VIEW DROP_VIEW CREATE_TRIGGER DROP_TRIGGER');
+const OBJECTS = actions(
+  'CREATE_INDEX DROP_INDEX REINDEX CREATE_VIEW DROP_VIEW CREATE_TRIGGER DROP_TRIGGER DROP_TEMP_TRIGGER',
+);
 const { SQLITE_CREATE_VTABLE, SQLITE_FUNCTION, SQLITE_INSERT, SQLITE_PRAGMA } = sqlite.constants;
 const { SQLITE_CREATE_TABLE, SQLITE_DROP_TABLE } = sqlite.constants;
-const { SQLITE_DENY, SQLITE_OK, SQLITE_READ, SQLITE_TRANSACTION, SQLITE_UPDATE } = sqlite.constants;
+const { SQLITE_DENY, SQLITE_OK, SQLITE_READ, SQLITE_UPDATE } = sqlite.constants;
 
 /** Modules that keep all their state in tables. */
 const MODULES = /^(fts[345]|rtree|rtree_i32|geopoly)$/i;
 /** Tables that exist without being created, and mostly describe the process or the file. */
 const BUILT_IN = /^(sqlite_.*|pragma_.*|dbstat|bytecode|tables_used)$/i;
-/** These are the same on all members, and ALTER TABLE or DROP TABLE reads them. */
-const REPLICATED = /^(sqlite_(master|temp_master|schema|sequence|stat\d)|pragma_quick_check)$/i;
-const FOREIGN_KEYS = 'foreign keys are always on, and cannot be switched off. Remove PRAGMA foreign_keys.';
+/** These are the same on all members, and ALTER TABLE, DROP TABLE or `migrate` reads them. */
+const REPLICATED =
+  /^(sqlite_(master|temp_master|schema|sequence|stat\d)|pragma_(quick_check|user_version))$/i;
 
 /** What a statement is about to do, also in its views and triggers. See sqlite3_set_authorizer. */
 interface Action {
@@ -110,12 +117,11 @@ interface Action {
   database: string | null;
   /** False for the statements that ALTER TABLE or a virtual table prepares while it runs. */
   isPreparing: boolean;
-  /** The trigger, view or WITH table that does it. */
-  source: string | null;
 }
 
-function pragmaObjection({ name, detail, isPreparing }: Action): string | null {
-  if (/^foreign_keys$/i.test(name)) return FOREIGN_KEYS;
+function pragmaObjection({ name, detail, database, isPreparing }: Action): string | null {
+  if (/^foreign_keys$/i.test(name)) return 'foreign keys are always on. Remove PRAGMA foreign_keys.';
+  if (name === 'user_version' && database === null) return null;
   if (name === 'page_size' && detail === null) return null;
   if (!isPreparing && (name === 'data_version' || name === 'quick_check')) return null;
   return `PRAGMA ${name} is not replicated. Remove it, or read it in a query.`;
@@ -147,124 +153,119 @@ const objections: Record<Mode, (action: Action) => string | null> = {
       return `a query may not call ${detail}(), which has side effects.`;
     return DATA.has(code) ? null : 'a query may only read.';
   },
-  unchecked({ code, name }) {
-    if (code === SQLITE_PRAGMA && /^foreign_keys$/i.test(name)) return FOREIGN_KEYS;
-    return code === SQLITE_TRANSACTION ? 'only a save may end the transaction.' : null;
-  },
 };
 
 interface Prepared {
   statement: StatementSync;
   /** The tables in which it may create a rowid. */
   tables: Set<string>;
+  hasColumns: boolean;
 }
 
 const LARGEST_ROWID = 2n ** 63n - 1n;
 const MAX_CACHED_STATEMENTS = 1000;
 
-function narrowIntegers(row: Record<string, SQLOutputValue>): unknown {
-  for (const [name, value] of Object.entries(row))
-    if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) row[name] = Number(value);
-  return row;
-}
-
-/** Guards a connection during `run` and `migrate`. In between, the machine's own statements are free. */
+/** Guards a connection during `run`. In between, the machine's own statements are free. */
 export class Guards {
-  /** In a rehearsal no row calls a function, so a statement is refused if it names one that varies. */
-  isRehearsing = false;
   readonly #db: DatabaseSync;
-  /** By text. Only a prepare is authorized, so no statement serves two modes. Queries are not cached. */
-  readonly #statements = { command: new Map<string, Prepared>(), unchecked: new Map<string, Prepared>() };
+  readonly #limits: Limits;
+  /** Those of commands, by text. Only a prepare is authorized, so queries must not share them. */
+  readonly #statements = new Map<string, Prepared>();
   /** By table: statements that find its largest possible rowid. */
-  readonly #probes = new Map<string | null, StatementSync[]>();
+  readonly #probes = new Map<string, StatementSync[]>();
   #mode: Mode | null = null;
   /** Not null while a statement is being prepared. */
   #tables: Set<string> | null = null;
   #hasChangedSchema = false;
+  /** False between a change of the schema and the next statement of another kind. */
+  #areTablesWatched = true;
   /** What the current statement does to the schema. */
   #changes: Action[] = [];
-  /** A refusal or a fault. It is the outcome of the procedure, even if that catches it. */
-  #failure: unknown = null;
+  /** SQLite itself would only say 'not authorized'. */
+  #refusal: Refusal | null = null;
 
   constructor(db: DatabaseSync) {
     this.#db = db;
+    this.#limits = new Limits(db);
+    watchTables(db);
     // The authorizer is not enough: it sees no arguments, and not the functions of a saved CHECK.
     for (const name of [...VARYING, ...DATES]) {
       // An index or a generated column accepts only deterministic functions.
       const options = { deterministic: DATES.includes(name), varargs: true, useBigIntArguments: true };
       db.function(name, options, (...values) => this.#callFunction(name, values));
     }
-    db.setAuthorizer((...[code, name, detail, database, source]) => {
+    db.setAuthorizer((...[code, name, detail, database]) => {
       const isPreparing = this.#tables !== null;
-      return this.#authorize({ code, name: name ?? '', detail, database, isPreparing, source });
+      return this.#authorize({ code, name: name ?? '', detail, database, isPreparing });
     });
   }
 
-  run<Result>(mode: Mode, procedure: (sql: Sql) => Result): Result {
+  /** Returns the rows of each statement, ready for JSON. If it throws, the caller must undo them all. */
+  run(mode: Mode, statements: Statement['parts'][]): unknown[][] {
     this.#mode = mode;
-    this.#failure = null;
+    this.#refusal = null;
     this.#hasChangedSchema = false;
+    // If the last command has failed, undoing it has brought the triggers back.
+    this.#areTablesWatched = true;
+    this.#limits.beginRequest();
     try {
-      const result = procedure(this.#sql);
-      if (this.#failure !== null) throw this.#failure;
-      return result;
+      const results = statements.map((parts) => this.#execute(mode, parts));
+      this.#watchTables(true);
+      return results;
     } catch (error) {
-      throw this.#failure ?? error;
+      if (Object(error).errcode === SQLITE_LOCKED_VTAB)
+        throw new Refusal('a statement cannot write to an R-tree while it reads it. Select the ids first.');
+      throw this.#refusal ?? error;
     } finally {
       this.#mode = null;
     }
   }
 
-  migrate(mode: Mode, schema: string): void {
-    if (mode === 'command') refuseWords(schema);
-    this.run(mode, (sql) => {
-      if (mode !== 'command') return this.#db.exec(schema);
-      // SQLite finds the end of each statement. The SELECT makes a statement of a final comment.
-      for (let rest = `${schema}\n;SELECT 1`; rest !== ''; ) {
-        const text = this.#db.prepare(rest).sourceSQL;
-        sql(text);
-        rest = rest.slice(text.length);
-      }
-      this.#refuseLargestRowid(null);
-    });
-  }
-
-  readonly #sql: Sql = (text, ...values) => {
-    const mode = this.#mode;
-    if (mode === null) throw new Error('The procedure has returned. Call sql() synchronously.');
-    if (this.#failure !== null) throw this.#failure;
-    // The statement would be committed at once.
-    if (mode !== 'query' && !this.#db.isTransaction) throw new Error('The transaction has ended.');
-    try {
-      return this.#execute(mode, text, values);
-    } catch (error) {
-      // If the command went on after a full disk, this member alone would lack a write.
-      if (error instanceof Refusal || !isDeterministic(error)) this.#failure ??= error;
-      throw this.#failure ?? error;
-    }
-  };
-
-  #execute(mode: Mode, text: string, values: Value[]): unknown[] {
+  #execute(mode: Mode, [text, values, failure]: Statement['parts']): unknown[] {
     this.#changes = [];
-    const cached = mode === 'query' ? undefined : this.#statements[mode].get(text);
-    const { statement, tables } = cached ?? this.#prepare(mode, text);
+    const cached = mode === 'command' ? this.#statements.get(text) : undefined;
+    const { statement, tables, hasColumns } = cached ?? this.#prepare(mode, text);
     if (mode === 'command') this.#refuseDropOfParent();
+    this.#watchTables(this.#changes.length === 0);
     // A number would be bound as REAL.
     const bound = values.map((value) => (Number.isSafeInteger(value) ? BigInt(Number(value)) : value));
-    const checkRowids = () => {
-      if (mode === 'command') for (const table of tables) this.#refuseLargestRowid(table);
-    };
-    let rows: Record<string, SQLOutputValue>[];
-    try {
-      rows = statement.all(...bound);
-    } catch (error) {
-      // INSERT OR FAIL keeps its earlier rows.
-      if (isDeterministic(error)) checkRowids();
-      throw error;
+    // Iterating is slower, but can stop before a result has filled the memory.
+    const rows = hasColumns ? this.#collect(statement.iterate(...bound)) : statement.all(...bound);
+    if (this.#refusal !== null) throw this.#refusal;
+    if (mode === 'command') {
+      this.#refuseContentOption(text);
+      for (const table of tables) this.#refuseLargestRowid(table);
     }
-    if (mode === 'command') this.#refuseContentOption(text);
-    checkRowids();
-    return rows.map(narrowIntegers);
+    if (typeof failure !== 'string' || rows.length > 0) return rows;
+    throw hasColumns ? new Error(failure) : new Refusal(`orFail needs RETURNING: ${text}`);
+  }
+
+  #collect(rows: ReturnType<StatementSync['iterate']>): unknown[] {
+    const collected: unknown[] = [];
+    try {
+      for (const row of rows) collected.push(this.#rowToJson(row));
+      return collected;
+    } finally {
+      // After an error, Node.js does not reset the statement, and would throw again at its next use.
+      rows.return?.();
+    }
+  }
+
+  #rowToJson(row: Record<string, SQLOutputValue>): unknown {
+    this.#limits.countResult(row);
+    const json: Record<string, unknown> = Object.create(null);
+    for (const [name, value] of Object.entries(row)) {
+      const isSafe = typeof value === 'bigint' && Number.isSafeInteger(Number(value));
+      const written = name === 'sql' && typeof value === 'string' ? withoutSteps(value) : value;
+      json[withoutSteps(name)] = isSafe ? Number(value) : toJson(written);
+    }
+    return json;
+  }
+
+  #watchTables(isWanted: boolean): void {
+    if (this.#areTablesWatched === isWanted) return;
+    this.#unguarded(() => (isWanted ? watchTables(this.#db) : unwatchTables(this.#db)));
+    this.#areTablesWatched = isWanted;
   }
 
   #prepare(mode: Mode, text: string): Prepared {
@@ -279,21 +280,26 @@ export class Guards {
     }
     if (statement.sourceSQL.trim() !== text.trim())
       throw new Refusal(`pass one statement at a time: ${text}`);
-    statement.setReadBigInts(mode !== 'unchecked');
+    // The authorizer has seen the statement as it was written.
+    this.#unguarded(() => {
+      const counted = withSteps(text, this.#db);
+      if (counted !== text) statement = this.#db.prepare(counted);
+    });
+    statement.setReadBigInts(true);
+    const prepared = { statement, tables, hasColumns: statement.columns().length > 0 };
     // A change of the schema may yet be undone.
-    if (mode !== 'query' && !this.#hasChangedSchema) {
-      const cache = this.#statements[mode];
-      if (cache.size === MAX_CACHED_STATEMENTS) cache.clear();
-      cache.set(text, { statement, tables });
+    if (mode === 'command' && !this.#hasChangedSchema) {
+      if (this.#statements.size === MAX_CACHED_STATEMENTS) this.#statements.clear();
+      this.#statements.set(text, prepared);
     }
-    return { statement, tables };
+    return prepared;
   }
 
   #authorize(action: Action): number {
     if (this.#mode === null) return SQLITE_OK;
-    const objection = objections[this.#mode](action) ?? this.#rehearsalObjection(action);
+    const objection = objections[this.#mode](action);
     if (objection !== null) {
-      this.#failure ??= new Refusal(objection);
+      this.#refusal ??= new Refusal(objection);
       return SQLITE_DENY;
     }
     if (action.code === SQLITE_INSERT || action.code === SQLITE_UPDATE) this.#tables?.add(action.name);
@@ -301,15 +307,10 @@ export class Guards {
       this.#changes.push(action);
       // A cached statement would keep its old columns and `tables`, except on a member that has restarted.
       this.#hasChangedSchema = true;
-      for (const cache of [this.#statements.command, this.#statements.unchecked, this.#probes]) cache.clear();
+      this.#statements.clear();
+      this.#probes.clear();
     }
     return SQLITE_OK;
-  }
-
-  /** Spares triggers and views: an old one may never make its call, and the migration may replace it. */
-  #rehearsalObjection({ code, detail, isPreparing, source }: Action): string | null {
-    if (!this.isRehearsing || this.#mode !== 'command' || !isPreparing || source !== null) return null;
-    return code === SQLITE_FUNCTION && VARYING.has(String(detail)) ? varies(String(detail)) : null;
   }
 
   /** DROP TABLE first deletes all rows, and that cascades. */
@@ -363,19 +364,19 @@ export class Guards {
     throw new Refusal(varies(name));
   }
 
-  /** Once a table has the largest rowid, SQLite picks the next ones at random. Null means all tables. */
-  #refuseLargestRowid(table: string | null): void {
+  /** Once a table has the largest rowid, SQLite picks the next ones at random. */
+  #refuseLargestRowid(table: string): void {
     const probes = this.#probes.get(table) ?? this.#unguarded(() => this.#prepareProbes(table));
     if (probes.some((probe) => probe.get() !== undefined))
       throw new Refusal(`after the rowid ${LARGEST_ROWID}, the next one would be random. Use a smaller key.`);
   }
 
-  #prepareProbes(table: string | null): StatementSync[] {
+  #prepareProbes(table: string): StatementSync[] {
     // A virtual table keeps its rows in shadow tables, whose names begin with its own.
     const tables = this.#db.prepare(`
       SELECT format('"%w"', name) AS quoted FROM pragma_table_list
       WHERE type IN ('table', 'shadow') AND NOT wr
-        AND (:table IS NULL OR name = :table OR (type = 'shadow' AND instr(name, :table) = 1))`);
+        AND (name = :table OR (type = 'shadow' AND instr(name, :table) = 1))`);
     const probes = tables
       .all({ table })
       .map(({ quoted }) => this.#db.prepare(`SELECT 1 FROM ${quoted} WHERE _rowid_ = ${LARGEST_ROWID}`));

@@ -1,150 +1,41 @@
 /** A SQLite database as a state machine on disk. One transaction lasts from each save to the next. */
 
-import { hash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
-import { types } from 'node:util';
 import type { DiskMachine, DiskSink, RaftError } from 'raftchart/node';
-import { FileWorker, pragma, saveIdOf, sqlite, sync } from './sqlite-files.js';
-import { Guards, isDeterministic, type Mode, refuseWords, type Sql, type Value } from './sqlite-guards.js';
+import { fromJson, type Statement } from './sql.js';
+import { FileWorker, saveIdOf, sqlite, sync } from './sqlite-files.js';
+import { Guards, isDeterministic } from './sqlite-guards.js';
 
-type Procedures = Record<string, (sql: Sql, ...values: Value[]) => unknown>;
-type Request = [name: string, ...values: Value[]];
-
-export interface Definition {
-  schema: string;
-  commands: Procedures;
-  queries: Procedures;
-  /** Only for a definition that has run without sqlite-guards.ts: its log must replay as it ran then. */
-  unchecked?: boolean;
-}
-
-/** JSON lacks bytes and large integers, so they become objects with one of these keys. */
-const TAGS = ['$bytes', '$bigint', '$entries'];
-const NEWLINE = 10;
 const SYNC_BYTES = 16 * 1024 * 1024;
 
-function tag(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  // For a Buffer, `value` is the result of its toJSON.
-  const original = this[key];
-  if (types.isUint8Array(original)) return { $bytes: Buffer.from(original).toString('base64') };
-  if (typeof value === 'bigint') return { $bigint: String(value) };
-  if (typeof value !== 'object' || value === null) return value;
-  return TAGS.some((name) => name in value) ? { $entries: Object.entries(value) } : value;
+function parse(request: Uint8Array): Statement['parts'][] {
+  return JSON.parse(new TextDecoder().decode(request)).map((parts: unknown) => {
+    const [text, values, failure] = Array.isArray(parts) ? parts : [];
+    if (typeof text === 'string' && Array.isArray(values)) return [text, values.map(fromJson), failure];
+    throw new Error('This is not a list of statements. Make requests with sql.ts.');
+  });
 }
 
-function untag(_key: string, value: unknown): unknown {
-  const { $bytes, $bigint, $entries } = Object(value);
-  if ($bytes !== undefined) return new Uint8Array(Buffer.from($bytes, 'base64'));
-  if ($bigint !== undefined) return BigInt($bigint);
-  return $entries === undefined ? value : Object.fromEntries($entries);
-}
-
-/** A request is `[name, ...values]`. For the newline, see `modeOf`. */
-export const encode = (value: unknown): Uint8Array => Buffer.from(`${JSON.stringify(value, tag)}\n`);
-
-/** A result is `{ value }`, or `{ error }` if a command was refused. */
-export function decode(bytes: Uint8Array) {
-  const text = new TextDecoder().decode(bytes);
-  // Parsing is several times slower with a reviver.
-  return JSON.parse(text, text.includes('"$') ? untag : undefined);
-}
-
-function parse(request: Uint8Array): Request {
-  const parts = decode(request);
-  const isValue = (value: unknown) =>
-    value === null || ['string', 'number', 'bigint'].includes(typeof value) || types.isUint8Array(value);
-  if (Array.isArray(parts) && parts.every(isValue)) return [String(parts[0]), ...parts.slice(1)];
-  throw new Error('A request is [name, ...values], with strings, numbers, bigints, bytes and null.');
-}
-
-function proposalError(command: Uint8Array): RaftError | null {
+/** Proposals are checked, so any other command was written for another machine. Skipping it would lose it. */
+function parseLogged(command: Uint8Array): Statement['parts'][] {
   try {
-    parse(command);
-    return null;
-  } catch (error) {
-    return error as RaftError; // The node wraps it.
+    return parse(command);
+  } catch (cause) {
+    throw new Error(
+      'The log has a command of another state machine. Nothing is lost: start the previous program, stop ' +
+        'the writes, take a backup, and restore it for this program.',
+      { cause },
+    );
   }
 }
 
-/** Takes a definition for each machine version, from 1 on. Create a new machine for each start. */
-export function sqliteMachine(...definitions: Definition[]): DiskMachine {
-  for (const { commands, queries } of definitions) {
-    // It would go on after its result was sent, and its error would undo nothing.
-    const late = [commands, queries].flatMap(Object.entries).find(([, run]) => types.isAsyncFunction(run));
-    if (late !== undefined) throw new Error(`The procedure ${late[0]} is async. Make it synchronous.`);
-  }
-  const machine = new SqliteMachine(definitions);
-  return {
-    proposalError,
-    open: (directory) => machine.open(directory),
-    onVersion: (version) => machine.migrate(version),
-    apply: (command) => machine.apply(command),
-    query: (request) => machine.query(request),
-    save: (id) => machine.save(id),
-    size: () => machine.size(),
-    read: (offset, target) => machine.read(offset, target),
-    restore: () => machine.restore(),
-    close: () => machine.close(),
-  };
-}
+const answer = (result: unknown) => Buffer.from(JSON.stringify(result));
 
-interface Version extends Definition {
-  /** An empty file of this name records that the definition has run. Queries may change. */
-  marker: string;
-  /** The directory has the marker that a machine without guards writes. */
-  hasRunUnguarded: boolean;
-}
-
-function versionOf(definition: Definition, number: number, files: string[]): Version {
-  const { schema, commands } = definition;
-  const name = `version-${number}-${hash('sha1', schema + Object.entries(commands).join())}`;
-  const hasRunUnguarded = files.includes(name);
-  return { ...definition, marker: hasRunUnguarded ? name : `${name}_guarded`, hasRunUnguarded };
-}
-
-/**
- * What has run without guards must replay without them, or acknowledged rows would vanish, even if nobody
- * has set `unchecked`. That is the schema, and the commands that lack the newline of `encode`.
- */
-function modeOf({ unchecked, hasRunUnguarded }: Version, command?: Uint8Array): Mode {
-  return unchecked || (hasRunUnguarded && command?.at(-1) !== NEWLINE) ? 'unchecked' : 'command';
-}
-
-const ERROR_WITH_ANY_DATA = /: syntax error$|^incomplete input|^unrecognized token|^cannot VACUUM/;
-
-/** A migration that fails stops every member, so find that out at the start, on an empty database. */
-function rehearse(versions: Version[]): void {
-  const db = new sqlite.DatabaseSync(':memory:');
-  let number = 0;
-  try {
-    for (const version of versions) {
-      number += 1;
-      if (modeOf(version) === 'command') refuseWords(version.schema);
-    }
-    const guards = new Guards(db);
-    db.exec('BEGIN');
-    for (const [at, version] of versions.entries()) {
-      number = at + 1;
-      // The first schema meets an empty database anyway, and may have run without a rehearsal.
-      guards.isRehearsing = number > 1;
-      guards.migrate(modeOf(version), version.schema);
-    }
-  } catch (error) {
-    const { errcode, message } = Object(error);
-    // Any other error of SQLite may be for lack of the real data.
-    if (errcode === undefined || ERROR_WITH_ANY_DATA.test(message))
-      throw new Error(`Definition ${number}: ${message}`, { cause: error });
-  } finally {
-    db.close();
-  }
-}
-
-class SqliteMachine {
-  readonly #definitions: Definition[];
-  #versions: Version[] = [];
-  #version = 0;
+/** Create a new one for each start. */
+export class SqliteMachine implements DiskMachine {
   #path = '';
   #worker: FileWorker | undefined;
   #db!: DatabaseSync;
@@ -153,65 +44,47 @@ class SqliteMachine {
   #file = -1;
   #isSaving = false;
 
-  constructor(definitions: Definition[]) {
-    this.#definitions = definitions;
-  }
-
   async open(directory: string): Promise<number> {
     this.#path = join(directory, 'state.sqlite');
     this.#worker = new FileWorker();
     // A crash may have come between the commit of a save and the end of its checkpoint.
     await this.#worker.run('checkpoint', this.#path);
-    const files = fs.readdirSync(directory);
-    this.#versions = this.#definitions.map((definition, at) => versionOf(definition, at + 1, files));
-    for (const name of files) {
-      const path = join(directory, name);
-      if (name.startsWith('incoming-')) fs.rmSync(path, { force: true });
-      if (name.startsWith('version-') && !this.#versions.some(({ marker }) => marker === name))
-        throw new Error(
-          `A definition was edited or removed. Undo that, or if no result changes, delete ${path}`,
-        );
-    }
-    const id = this.#connect();
-    if (Math.max(this.#version, 1) < this.#versions.length) rehearse(this.#versions);
-    this.migrate(1);
-    return id;
+    for (const name of fs.readdirSync(directory))
+      if (name.startsWith('incoming-')) fs.rmSync(join(directory, name), { force: true });
+    return this.#connect();
   }
 
-  migrate(target: number): void {
-    if (target > this.#versions.length) throw new Error(`Version ${target} has no definition.`);
-    for (const version of this.#versions.slice(this.#version, target)) {
-      this.#guards.migrate(modeOf(version), version.schema);
-      this.#version += 1;
-      this.#db.exec(`PRAGMA user_version = ${this.#version}`);
+  proposalError(command: Uint8Array): RaftError | null {
+    try {
+      parse(command);
+      return null;
+    } catch (error) {
+      return error as RaftError; // The node wraps it.
     }
-    for (const { marker } of this.#versions.slice(0, this.#version))
-      fs.writeFileSync(join(dirname(this.#path), marker), '');
   }
 
   apply(command: Uint8Array): Uint8Array {
-    // If this throws, the log was written for another machine.
-    const request = parse(command);
-    const version = this.#current();
+    const statements = parseLogged(command);
+    this.#requireTransaction();
     this.#db.exec('SAVEPOINT command');
     let result: Uint8Array;
     try {
-      result = this.#call(modeOf(version, command), version.commands, request);
+      result = answer(this.#guards.run('command', statements));
     } catch (error) {
       // The other members have no full disk or I/O error, so this one must stop, or it would diverge.
       if (!isDeterministic(error) || !this.#db.isTransaction) throw error;
       this.#db.exec('ROLLBACK TO command');
-      result = Buffer.from(JSON.stringify({ error: error instanceof Error ? error.message : String(error) }));
+      result = answer({ error: Object(error).message });
     }
     this.#db.exec('RELEASE command');
     return result;
   }
 
   query(request: Uint8Array): Uint8Array {
-    const { queries } = this.#current();
+    this.#requireTransaction();
     this.#db.exec('PRAGMA query_only = ON');
     try {
-      return this.#call('query', queries, parse(request));
+      return answer(this.#guards.run('query', parse(request)));
     } finally {
       this.#db.exec('PRAGMA query_only = OFF');
     }
@@ -270,20 +143,6 @@ class SqliteMachine {
     this.#file = -1;
   }
 
-  #call(mode: Mode, procedures: Procedures, [name, ...values]: Request): Uint8Array {
-    const procedure = Object.hasOwn(procedures, name) ? procedures[name] : undefined;
-    if (procedure === undefined) throw new Error(`Version ${this.#version} has no procedure ${name}.`);
-    const value = this.#guards.run(mode, (sql) => procedure.call(procedures, sql, ...values));
-    return Buffer.from(JSON.stringify({ value }, mode === 'unchecked' ? undefined : tag));
-  }
-
-  #current(): Version {
-    this.#requireTransaction();
-    const version = this.#versions[this.#version - 1];
-    if (version === undefined) throw new Error(`Version ${this.#version} has no definition.`);
-    return version;
-  }
-
   /** After an I/O error, even in a query, SQLite may have undone the unsaved commands. */
   #requireTransaction(): void {
     if (!this.#isSaving && !this.#db.isTransaction)
@@ -299,13 +158,12 @@ class SqliteMachine {
 
   #connect(): number {
     this.#db = new sqlite.DatabaseSync(this.#path, { timeout: 5000 });
-    this.#guards = new Guards(this.#db);
     this.#file = fs.openSync(this.#path, 'r');
     const id = saveIdOf(this.#db, this.#path);
     // This connection never syncs: the worker does, in its checkpoint.
     this.#db.exec('PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0; PRAGMA synchronous = OFF');
+    this.#guards = new Guards(this.#db);
     this.#begin();
-    this.#version = Number(pragma(this.#db, 'user_version'));
     return id;
   }
 
@@ -326,6 +184,5 @@ class SqliteMachine {
     fs.close(this.#file); // This frees the old file, which takes a while.
     this.#file = -1;
     this.#connect();
-    this.migrate(1);
   }
 }

@@ -7,17 +7,19 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { defined } from '../../../runtime/base/assert.ts';
 import { onDisk, openNode, openSession, SessionMachine } from '../../../runtime/entry-points/node.ts';
-import type { Definition, Sql } from '../../../tools/bench/sqlite-example.ts';
+import type { Row } from '../../../tools/bench/sqlite-example.ts';
 import { freePeers } from '../../../tools/bench/with-servers.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { byTier } from '../../setup/tier.ts';
 import { HUNG_MS } from '../server/eventually.ts';
-import { DatabaseSync, decode, encode, sqliteMachine } from './opened-machine.ts';
+import { DatabaseSync, example, type Result, resultOf, statementOf } from './opened-machine.ts';
 import { RandomSql, type Step } from './random-sql.ts';
 
 type Node = Awaited<ReturnType<typeof openNode>>;
-type Result = ReturnType<typeof decode>;
+type Read = (text: string) => Row[] | Promise<Row[]>;
+
+const { SqliteMachine, Statement, encode, read, sql, write } = example;
 
 const SEEDS = Array.from({ length: byTier({ system: 3, long: 90 }) }, (_, at) => at + 1);
 const ORDINARY_STEPS = 400;
@@ -25,40 +27,30 @@ const STEPS_PER_BATCH = 30;
 const IDS = ['n1', 'n2', 'n3'];
 const MAX_UNSAVED_BYTES = 512 * 1024;
 
-function perform(sql: Sql, { kind, statements }: Step): unknown[] {
-  return statements.map(({ text, values = [] }) => {
-    try {
-      return sql(text, ...values);
-    } catch (error) {
-      if (kind !== 'catchingCommand') throw error;
-      return String(error);
-    }
-  });
-}
-
 /** Shadow tables are left out, because their layout depends on when a transaction ends. */
-function dump(sql: Sql): unknown[] {
-  const tables = sql(`
+async function dump(rowsOf: Read): Promise<unknown[]> {
+  const tables = await rowsOf(`
     SELECT name, wr FROM pragma_table_list
-    WHERE type IN ('table', 'virtual') AND name NOT IN ('raft_save', 'sqlite_schema') ORDER BY name`);
-  return [
-    sql("SELECT sql FROM sqlite_schema WHERE name != 'raft_save' ORDER BY name"),
-    ...(tables as { name: string; wr: number }[]).map(({ name, wr }) => ({
-      [name]: sql(`SELECT ${wr ? '' : 'rowid AS row_id, '}* FROM ${name} ORDER BY 1`),
+    WHERE type IN ('table', 'virtual') AND name NOT IN ('raft_save', 'sqlite_schema', 'sqlite_temp_schema')
+    ORDER BY name`);
+  return Promise.all([
+    rowsOf("SELECT sql FROM sqlite_schema WHERE name != 'raft_save' ORDER BY name"),
+    ...tables.map(async ({ name, wr }) => ({
+      [String(name)]: await rowsOf(`SELECT ${wr ? '' : 'rowid AS row_id, '}* FROM ${name} ORDER BY 1`),
     })),
-  ];
+  ]);
 }
 
 /** The reference. It commits each command, and shares no code with the example. */
 class PlainSqlite {
   readonly #db = new DatabaseSync(':memory:', { readBigInts: true });
 
-  constructor(schema: string) {
-    this.#db.exec(schema);
+  constructor(schema: readonly string[]) {
+    this.#db.exec(schema.join(';'));
     onTestFinished(() => this.#db.close());
   }
 
-  readonly sql: Sql = (text, ...values) => {
+  readonly sql = (text: string, values: readonly unknown[] = []): Row[] => {
     const narrow = (value: unknown) =>
       typeof value === 'bigint' && Number.isSafeInteger(Number(value)) ? Number(value) : value;
     const statement = this.#db.prepare(text);
@@ -77,9 +69,9 @@ class PlainSqlite {
   apply(step: Step): Result {
     this.#db.exec('BEGIN');
     try {
-      const value = perform(this.sql, step);
+      const rows = step.statements.map(({ text, values }) => this.sql(text, values));
       this.#db.exec('COMMIT');
-      return { value };
+      return { rows: [[], ...rows] };
     } catch (error) {
       if (this.#db.isTransaction) this.#db.exec('ROLLBACK');
       return { error: Object(error).message };
@@ -98,11 +90,9 @@ class Cluster {
     this.#fail = reject;
   });
   readonly #directory = newDirectory();
-  readonly #definition: Definition;
   readonly #peers: Record<string, string>;
 
-  constructor(definition: Definition, peers: Record<string, string>) {
-    this.#definition = definition;
+  constructor(peers: Record<string, string>) {
     this.#peers = peers;
     onTestFinished(async () => {
       await Promise.all([...this.nodes.values()].map((node) => node.stop()));
@@ -110,20 +100,21 @@ class Cluster {
   }
 
   async start(id: string): Promise<void> {
-    const machine = sqliteMachine(this.#definition);
-    const observed = {
-      ...machine,
-      apply: (command: Uint8Array) => {
-        const result = machine.apply(command);
-        const [name, index] = decode(command) as [string, number];
-        if (name === 'step') this.results.set(index, [...(this.results.get(index) ?? []), decode(result)]);
+    const cluster = this;
+    const observed = new (class extends SqliteMachine {
+      override apply(command: Uint8Array) {
+        const result = super.apply(command);
+        const index = stepIndexOf(command);
+        if (index !== null)
+          cluster.results.set(index, [...(cluster.results.get(index) ?? []), resultOf(result)]);
         return result;
-      },
-      restore: () => {
-        this.transfers += 1;
-        return machine.restore();
-      },
-    };
+      }
+
+      override restore() {
+        cluster.transfers += 1;
+        return super.restore();
+      }
+    })();
     const node = await openNode({
       id,
       peers: this.#peers,
@@ -148,7 +139,7 @@ class Cluster {
     await this.stop(id);
     const others = [...this.nodes.values()];
     const session = await openSession(defined(others[0]));
-    const pad = () => session.propose(encode(['pad', 'x'.repeat(MAX_UNSAVED_BYTES / 2)]));
+    const pad = () => write(session, sql`SELECT length(${'x'.repeat(MAX_UNSAVED_BYTES / 2)})`);
     await pad();
     const missed = Math.max(...others.map((node) => node.status().lastLogIndex));
     while (others.some((node) => node.status().firstLogIndex <= missed)) await pad();
@@ -157,28 +148,22 @@ class Cluster {
   }
 }
 
-function definitionOf(schema: string, steps: readonly Step[]): Definition {
-  const step = (sql: Sql, index: number, ...values: unknown[]) => {
-    // The arguments come from the log, so that their encoding is tested too.
-    const { kind, statements } = defined(steps[index]);
-    const bound = statements.map(({ text, values: own = [] }) => ({
-      text,
-      values: values.splice(0, own.length),
-    }));
-    return perform(sql, { kind, statements: bound });
-  };
-  return { schema, commands: { step, pad: () => {} }, queries: { step, dump } };
+/** A first statement carries the index. The others keep their text, so that members reuse them. */
+function requestOf({ statements }: Step, index: number): Uint8Array {
+  const own = statements.map(({ text, values = [] }) => new Statement(text, values));
+  return encode([sql`SELECT ${index} AS step WHERE false`, ...own]);
 }
 
-function requestOf({ statements }: Step, index: number): unknown[] {
-  return ['step', index, ...statements.flatMap(({ values = [] }) => values)];
+function stepIndexOf(command: Uint8Array): number | null {
+  const [[text, [index]]] = JSON.parse(Buffer.from(command).toString());
+  return text.includes('AS step') ? index : null;
 }
 
 async function runBatch(node: Node, batch: readonly [number, Step][]): Promise<void> {
   const session = await openSession(node);
   const proposals: Promise<unknown>[] = [];
   for (const [index, step] of batch) {
-    const request = encode(requestOf(step, index));
+    const request = requestOf(step, index);
     // What a query returns does not matter here, only what it does to later commands.
     if (step.kind === 'query') await node.readLocal(request).catch(() => {});
     else proposals.push(session.propose(request));
@@ -187,8 +172,16 @@ async function runBatch(node: Node, batch: readonly [number, Step][]): Promise<v
   await session.close();
 }
 
-async function runSteps(cluster: Cluster, steps: readonly Step[], random: SeededRandom): Promise<void> {
+async function runSteps(
+  cluster: Cluster,
+  schema: string[],
+  steps: readonly Step[],
+  random: SeededRandom,
+): Promise<void> {
   await Promise.all(IDS.map((id) => cluster.start(id)));
+  const session = await openSession(defined(cluster.nodes.get('n1')));
+  await write(session, ...schema.map(statementOf));
+  await session.close();
   const left = [...steps.entries()];
   const transferAt = random.below(steps.length / STEPS_PER_BATCH);
   for (let batch = 0; left.length > 0; batch += 1) {
@@ -207,11 +200,13 @@ it.each(SEEDS)(
     const generator = new RandomSql(random.fork('sql'), isRisky);
     const schema = generator.schema();
     const steps = generator.steps(ORDINARY_STEPS);
-    const cluster = new Cluster(definitionOf(schema, steps), await freePeers(IDS));
+    const cluster = new Cluster(await freePeers(IDS));
     const plain = new PlainSqlite(schema);
 
-    await Promise.race([runSteps(cluster, steps, random), cluster.failure]);
-    const reads = [...cluster.nodes.values()].map((node) => node.read(encode(['dump'])));
+    await Promise.race([runSteps(cluster, schema, steps, random), cluster.failure]);
+    const reads = [...cluster.nodes.values()].map((node) =>
+      dump(async (text) => (await read(node, statementOf(text))).flat()),
+    );
     const dumps = await Promise.race([Promise.all(reads), cluster.failure]);
 
     let successes = 0;
@@ -223,7 +218,7 @@ it.each(SEEDS)(
       for (const result of results) expect(result, `step ${index}: ${texts}`).toEqual(expected);
       if (expected?.error === undefined) successes += 1;
     }
-    for (const bytes of dumps) expect(decode(bytes).value).toEqual(dump(plain.sql));
+    for (const rows of dumps) expect(rows).toEqual(await dump(plain.sql));
     expect(cluster.results.size).toBe(steps.filter(({ kind }) => kind !== 'query').length);
     expect(successes).toBeGreaterThan(ORDINARY_STEPS / 4);
     expect(cluster.transfers).toBeGreaterThan(0);

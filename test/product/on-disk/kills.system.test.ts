@@ -20,8 +20,6 @@ type Member = WorkerProcess<object, BankCalls>;
 const KILLS = byTier({ system: 8, long: 200 });
 const WRITERS_PER_MEMBER = 8;
 const FUNDS = 1e9;
-/** An argument that the bank ignores. With it, a member that is down soon needs a transfer. */
-const PADDING = 'x'.repeat(6000);
 
 class Bank {
   readonly members: Member[] = [];
@@ -53,7 +51,7 @@ class Bank {
     await Promise.all(this.members.map((member) => member.start()));
     // The long name makes the database several chunks large.
     for (const name of ['Ann', 'Bob', 'x'.repeat(500_000)])
-      await this.whenAvailable(defined(this.members[0]), 'propose', 'openAccount', name, FUNDS);
+      await this.whenAvailable(() => defined(this.members[0]).call('openAccount', name, FUNDS));
     this.#writers = this.members.flatMap((member) =>
       Array.from({ length: WRITERS_PER_MEMBER }, () => this.#write(member)),
     );
@@ -73,9 +71,9 @@ class Bank {
   }
 
   /** For idempotent requests. */
-  async whenAvailable(member: Member, call: 'propose' | 'read', ...request: unknown[]): Promise<unknown> {
-    const { answer } = await this.until(`${member.name} responds`, async () => {
-      const outcome = await member.call(call, ...request);
+  async whenAvailable(call: () => Promise<{ kind: string; answer?: unknown }>): Promise<unknown> {
+    const { answer } = await this.until('a member responds', async () => {
+      const outcome = await call();
       return outcome.kind === 'ok' && outcome;
     });
     return answer;
@@ -97,10 +95,10 @@ class Bank {
     while (this.#isWriting) {
       this.#lastMemo += 1;
       const memo = String(this.#lastMemo);
-      const outcome = await member.call('propose', 'transfer', 'Ann', 'Bob', 1, memo, PADDING);
-      if (outcome.kind !== 'ok') await pollPause();
-      else if (outcome.answer.error === undefined) this.acknowledged.push(memo);
-      else this.violations.push(`${member.name} has refused a transfer: ${outcome.answer.error}`);
+      // If the bank refuses it, the member fails.
+      const outcome = await member.call('pay', memo);
+      if (outcome.kind === 'ok') this.acknowledged.push(memo);
+      else await pollPause();
     }
   }
 }
@@ -145,16 +143,17 @@ it(`after ${KILLS} kills under load, each acknowledged write is on every member 
 
   const ledgers: string[][] = [];
   for (const member of bank.members) {
-    const payments = (await bank.whenAvailable(member, 'read', 'payments', 'Ann')) as { memo: string }[];
+    const read = (text: string) => bank.whenAvailable(() => member.call('read', text));
+    const payments = (await read('SELECT memo FROM transfers ORDER BY id')) as { memo: string }[];
     const memos = new Set(payments.map(({ memo }) => memo));
-    const account = (name: string) => bank.whenAvailable(member, 'read', 'account', name);
+    const account = (name: string) => read(`SELECT balance FROM accounts WHERE name = '${name}'`);
     expect(
       bank.acknowledged.filter((memo) => !memos.has(memo)),
       'lost writes',
     ).toEqual([]);
     expect(payments.length - memos.size, 'duplicates').toBe(0);
-    expect(await account('Ann')).toMatchObject({ balance: FUNDS - memos.size });
-    expect(await account('Bob')).toMatchObject({ balance: FUNDS + memos.size });
+    expect(await account('Ann')).toEqual([{ balance: FUNDS - memos.size }]);
+    expect(await account('Bob')).toEqual([{ balance: FUNDS + memos.size }]);
     ledgers.push([...memos]);
   }
   expect(ledgers.slice(1)).toEqual([ledgers[0], ledgers[0]]);

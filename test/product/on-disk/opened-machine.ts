@@ -1,51 +1,56 @@
-/** The machine of docs/library/sqlite without a node, with procedures that run any statement. */
+/** The machine of docs/library/sqlite without a node. */
 
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { defined } from '../../../runtime/base/assert.ts';
 import {
-  type Definition,
   importSqliteExample,
+  type Row,
   SQLITE_EXAMPLE,
-  type Sql,
+  type Statement,
 } from '../../../tools/bench/sqlite-example.ts';
 import { repository } from '../../../tools/build/repository.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 
-export const example = join(repository, SQLITE_EXAMPLE);
-const { bank, sqliteMachine, encode, decode } = await importSqliteExample(example);
-
-export { decode, encode, sqliteMachine };
+export const exampleFolder = join(repository, SQLITE_EXAMPLE);
+export const example = await importSqliteExample(exampleFolder);
 export const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite');
 
-export const run = (sql: Sql, text: string, ...values: unknown[]) => sql(text, ...values);
+export type Result = { readonly rows?: Row[][]; readonly error?: string };
 
-function attempt(sql: Sql, text: string): unknown {
+export const statementOf = (text: string | Statement): Statement =>
+  typeof text === 'string' ? new example.Statement(text, []) : text;
+
+export function resultOf(bytes: Uint8Array): Result {
   try {
-    return sql(text);
-  } catch {
-    return 'caught';
+    return { rows: example.decode(bytes) };
+  } catch (error) {
+    return { error: Object(error).message };
   }
 }
 
-export const first: Definition = { ...bank, commands: { ...bank.commands, run, attempt }, queries: { run } };
-
-export async function open(directory = newDirectory(), definitions = [first]) {
-  const machine = sqliteMachine(...definitions);
+/** An empty database gets the tables of the bank. */
+export async function open(directory = newDirectory()) {
+  const machine = new example.SqliteMachine();
   onTestFinished(() => machine.close());
   // The machine keeps its connection to itself, and tests need it to cause faults.
   const spy = vi.spyOn(DatabaseSync.prototype, 'setAuthorizer');
   const { contexts } = spy.mock;
   const id = await Promise.resolve(machine.open(directory)).finally(() => spy.mockRestore());
   const connection = defined(contexts[0]) as { exec(text: string): void; isTransaction: boolean };
-  const apply = (...request: unknown[]) => decode(machine.apply(encode(request)));
-  const query = (text = 'SELECT name FROM accounts', ...values: unknown[]) =>
-    decode(machine.query(encode(['run', text, ...values]))).value;
+  const session = { propose: async (command: Uint8Array) => machine.apply(command) };
+  await example.migrate(session, example.migrations);
+  const apply = (...statements: (string | Statement)[]) =>
+    resultOf(machine.apply(example.encode(statements.map(statementOf))));
+  const openAccount = (name: string) => apply(example.sql`INSERT INTO accounts VALUES (${name}, 1)`);
+  const query = (...statements: (string | Statement)[]) =>
+    example.decode(machine.query(example.encode(statements.map(statementOf)))).at(-1);
+  const names = () => query('SELECT name FROM accounts')?.map(({ name }) => name);
   const saved = () => {
     const bytes = Buffer.alloc(machine.size());
     machine.read(0, bytes);
     return bytes;
   };
-  return { machine, directory, id, connection, apply, query, saved };
+  return { machine, directory, id, connection, session, apply, openAccount, query, names, saved };
 }

@@ -9,7 +9,7 @@ export interface Statement {
 
 /** The statements of a command, or of a query that one member alone runs. */
 export interface Step {
-  readonly kind: 'command' | 'catchingCommand' | 'query';
+  readonly kind: 'command' | 'query';
   readonly statements: readonly Statement[];
 }
 
@@ -83,6 +83,7 @@ const READS = [
   "SELECT key, value FROM json_each('[1, 2.5]')",
   "SELECT 'a' < 'b' COLLATE german",
   'SELECT * FROM summary LIMIT 3',
+  'SELECT s.id, (SELECT count(*) FROM @ WHERE id < s.id) FROM summary s LEFT JOIN @ USING (id) ORDER BY 1',
   "SELECT rowid FROM notes('word') ORDER BY rank, rowid LIMIT 3",
   'SELECT id FROM boxes WHERE high > ^ ORDER BY id',
 ];
@@ -120,6 +121,12 @@ const RISKY_COMMANDS = [
   'INSERT OR FAIL INTO log (rowid) VALUES (0x7fffffffffffffff), (NULL), (1), (1)',
   'REPLACE INTO boxes VALUES (0x7fffffffffffffff, 0, 1); INSERT INTO boxes VALUES (NULL, 0, 99)',
   'INSERT INTO log VALUES (1);INSERT INTO log VALUES (2)',
+  'DELETE FROM boxes WHERE id = (SELECT id FROM boxes WHERE high > 0 LIMIT 1)',
+  'CREATE TABLE spent (id INTEGER PRIMARY KEY AUTOINCREMENT); ' +
+    'REPLACE INTO spent VALUES (0x7fffffffffffffff), (NULL)',
+  // The first statement uses up most of the steps, so that the test is quick.
+  'SELECT raft_step(999900000); ' +
+    'WITH r AS (SELECT 1 UNION ALL SELECT * FROM r) INSERT INTO log SELECT * FROM r',
   'ANALYZE',
   'VACUUM',
 ];
@@ -144,7 +151,7 @@ export class RandomSql {
     this.#isRisky = isRisky;
   }
 
-  schema(): string {
+  schema(): string[] {
     return [
       'CREATE TABLE log (entry)',
       ...TABLES.map((name) => this.#table(name)),
@@ -153,7 +160,7 @@ export class RandomSql {
       this.#fill('CREATE VIEW summary AS SELECT id, # AS value FROM @'),
       this.#fill('CREATE INDEX partial ON @ (~ COLLATE NOCASE) WHERE ~ IS NOT NULL'),
       ...['INSERT', 'UPDATE', 'DELETE'].map((event) => this.#trigger(event)),
-    ].join(';\n');
+    ];
   }
 
   /** Has each risky template, whatever the count, so that few seeds suffice. */
@@ -165,8 +172,7 @@ export class RandomSql {
       `DROP TABLE IF EXISTS hidden; CREATE TABLE hidden (a, b DEFAULT (${call})); ` +
         'INSERT INTO hidden (a) VALUES (1) RETURNING b',
     ]);
-    for (const template of [...RISKY_COMMANDS, ...uses])
-      steps.push(this.#step('command', template), this.#step('catchingCommand', template));
+    for (const template of [...RISKY_COMMANDS, ...uses]) steps.push(this.#step('command', template));
     for (const template of [...RISKY_QUERIES, ...uses]) steps.push(this.#step('query', template));
     return this.#random.sample(steps);
   }
@@ -177,7 +183,7 @@ export class RandomSql {
     const template = () =>
       random.pick(random.chance(0.07) ? SCHEMA_CHANGES : [...WRITES, ...WRITES, ...READS]);
     const templates = Array.from({ length: random.between(1, 3) }, template);
-    return this.#step(random.chance(0.3) ? 'catchingCommand' : 'command', templates.join('; '));
+    return this.#step('command', templates.join('; '));
   }
 
   #step(kind: Step['kind'], templates: string): Step {

@@ -122,7 +122,7 @@ it('the bank on SQLite rolls back a refused transfer, and finds its data in a se
   const run = () => new TestProcess([process.execPath, 'free-bank.js'], { cwd }).succeeded();
 
   expect([await run(), await run()]).toEqual([
-    "CHECK constraint failed: balance >= 0\n{ name: 'Bob', balance: 30 }\n",
-    "CHECK constraint failed: balance >= 0\n{ name: 'Bob', balance: 60 }\n",
+    "Not enough money\n{ name: 'Bob', balance: 30 }\n",
+    "Not enough money\n{ name: 'Bob', balance: 60 }\n",
   ]);
 });

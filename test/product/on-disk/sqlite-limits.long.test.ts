@@ -1,0 +1,1 @@
+import './sqlite-limits.system.test.ts';

@@ -1,0 +1,148 @@
+/** No statement keeps the machine of docs/library/sqlite busy for ever, or stops it. */
+
+import { expect, it, onTestFinished } from 'vitest';
+import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
+import { byTier } from '../../setup/tier.ts';
+import { DatabaseSync, open } from './opened-machine.ts';
+import { loopTables, randomLoop } from './random-loops.ts';
+
+const SEEDS = Array.from({ length: byTier({ system: 300, long: 5000 }) }, (_, at) => at + 1);
+/** Leaves a request 5,000 steps. So a loop that is not counted can be small, and fails instead of hanging. */
+const SPEND = 'SELECT raft_step(999500000)';
+const TOO_MANY_STEPS = /^Refused: the request takes more than 10000000 steps\. End its recursion/;
+const UNDO = 'SELECT missing';
+const ENDLESS = 'WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r)';
+const LARGEST = 2n ** 63n - 1n;
+
+it('a random loop is refused if it exceeds the steps, wherever it hides', async () => {
+  const { apply } = await open();
+  expect(apply(...loopTables(100))).toHaveProperty('rows');
+
+  for (const seed of SEEDS) {
+    const statements = randomLoop(new SeededRandom(seed), 100);
+
+    expect(apply(SPEND, ...statements, UNDO).error, `seed ${seed}: ${statements}`).toMatch(TOO_MANY_STEPS);
+  }
+});
+
+it('a random loop within the steps has the rows, names and schema of a plain SQLite', async () => {
+  const { apply, query } = await open();
+  const plain = new DatabaseSync(':memory:');
+  onTestFinished(() => plain.close());
+  apply(...loopTables(3));
+  plain.exec(loopTables(3).join(';'));
+  const effects = [
+    'SELECT * FROM sink',
+    "SELECT sql FROM sqlite_schema WHERE name IN ('hiding', 't', 'copy')",
+  ];
+  const cleanUp = ['DROP TABLE IF EXISTS copy', 'DROP VIEW IF EXISTS hiding', 'DROP TRIGGER IF EXISTS t'];
+
+  for (const seed of SEEDS) {
+    const statements = [...randomLoop(new SeededRandom(seed), 3), ...effects, ...cleanUp];
+
+    const rows = statements.map((text) => plain.prepare(text).all());
+    expect(apply(...statements), `seed ${seed}: ${statements}`).toEqual({ rows });
+  }
+  expect(query('PRAGMA quick_check')).toEqual([{ quick_check: 'ok' }]);
+});
+
+it('a recursion without end is refused in a command and in a query, and the next one runs', async () => {
+  const { apply, query, openAccount, names } = await open();
+  openAccount('Ann');
+
+  const insert = `${ENDLESS} INSERT INTO accounts SELECT i, i FROM r`;
+  expect(apply(SPEND, insert).error).toMatch(TOO_MANY_STEPS);
+  expect(() => query(SPEND, `${ENDLESS} SELECT max(i) FROM r`)).toThrow(TOO_MANY_STEPS);
+
+  expect(query(`${ENDLESS} SELECT i FROM r LIMIT 1 OFFSET 9999`)).toEqual([{ i: 10_000 }]);
+  expect(names()).toEqual(['Ann']);
+});
+
+it('triggers that fire each other are counted, although they have no loop and write no row', async () => {
+  const { apply } = await open();
+  const trigger = (at: number) =>
+    `CREATE TRIGGER t${at} INSTEAD OF INSERT ON v BEGIN INSERT INTO v VALUES (1); END`;
+  apply('CREATE VIEW v AS SELECT 1', ...Array.from({ length: 8 }, (_, at) => trigger(at)));
+
+  expect(apply(SPEND, 'INSERT INTO v VALUES (1)').error).toMatch(TOO_MANY_STEPS);
+});
+
+it.each([
+  ['INSERT INTO plain SELECT zeroblob(10000), 1 FROM plain'],
+  ['CREATE TABLE copy AS SELECT zeroblob(10000) FROM plain'],
+  [`${ENDLESS} INSERT INTO words SELECT printf('%10000d', i), 1 FROM r LIMIT 100`],
+  ['UPDATE plain SET x = zeroblob(10000)'],
+  [
+    'CREATE TRIGGER t AFTER DELETE ON plain BEGIN INSERT INTO Sink VALUES (zeroblob(10000)); END',
+    'DELETE FROM plain',
+  ],
+])('the bytes that a statement adds are counted: %s', async (...statements) => {
+  const { apply } = await open();
+  apply(...loopTables(100));
+
+  expect(apply(SPEND, ...statements).error).toMatch(TOO_MANY_STEPS);
+});
+
+it('one pass over a table takes no steps, so that it works at any size', async () => {
+  const { apply, query } = await open();
+  apply(...loopTables(6000));
+
+  apply(SPEND, 'UPDATE plain SET x = x + 1');
+
+  expect(query(SPEND, 'SELECT max(x + 1) AS n FROM plain')).toEqual([{ n: 6002 }]);
+});
+
+it.each([
+  ['SELECT length(zeroblob(1e8) || 1)', 'too big'],
+  [`${ENDLESS} SELECT printf('%.*c', 1e6, 'x') FROM r LIMIT 100`, 'Read it in pages'],
+  ['SELECT * FROM accounts, (accounts a JOIN accounts b)', 'a join in parentheses'],
+  ['SELECT (SELECT 1 FROM accounts, (SELECT a.name)) FROM accounts a', 'cannot count the rows'],
+  ['SELECT 1 FROM accounts a, accounts b FULL JOIN transfers ON 1', 'the earlier joins need ON'],
+  [`SELECT ${'('.repeat(200)}1${')'.repeat(200)}`, 'nest fewer'],
+])('a statement that is too large, or cannot be counted, is refused: %#', async (text, advice) => {
+  const { apply } = await open();
+
+  expect(apply(text).error).toContain(advice);
+  // An open cursor would prevent this.
+  expect(apply('DROP TABLE transfers')).toEqual({ rows: [[]] });
+});
+
+it.each([
+  [`INSERT OR IGNORE INTO counted VALUES (${LARGEST}, 2), (NULL, 3)`],
+  [`INSERT OR IGNORE INTO counted VALUES (${LARGEST - 1n}, 1), (NULL, 1), (NULL, 1)`],
+  ['UPDATE sqlite_sequence SET seq = 1e19', 'INSERT INTO counted (a) VALUES (2)'],
+  [
+    'CREATE TRIGGER t AFTER UPDATE ON counted BEGIN INSERT INTO counted (a) VALUES (2); END',
+    `UPDATE counted SET id = ${LARGEST}`,
+  ],
+  ['ALTER TABLE counted RENAME TO other', `INSERT INTO other VALUES (${LARGEST}, 2), (NULL, 3)`],
+])('an exhausted AUTOINCREMENT is refused, and is no full disk: %s', async (...statements) => {
+  const { apply, query } = await open();
+  apply('CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT, a UNIQUE)');
+  apply('INSERT INTO counted (a) VALUES (1)');
+
+  expect(apply(...statements).error).toMatch(/^Refused: AUTOINCREMENT ends at/);
+
+  apply('INSERT INTO counted (a) VALUES (2)');
+  expect(query('SELECT id FROM counted ORDER BY id')).toEqual([{ id: 1 }, { id: 2 }]);
+});
+
+it('a statement that writes to an R-tree while it reads it is refused', async () => {
+  const { apply } = await open();
+  apply('CREATE VIRTUAL TABLE taxis USING rtree(id, low, high)', 'INSERT INTO taxis VALUES (1, 5, 5)');
+
+  const { error } = apply('DELETE FROM taxis WHERE id = (SELECT id FROM taxis WHERE low >= 0 LIMIT 1)');
+
+  expect(error).toContain('Select the ids first');
+  expect(apply('DELETE FROM taxis WHERE id = 1')).toEqual({ rows: [[]] });
+});
+
+it.each(['DELETE FROM words_data', 'DROP TABLE words_content', "UPDATE sqlite_schema SET sql = ''"])(
+  'a statement cannot damage the database, which would stop every member: %s',
+  async (text) => {
+    const { apply } = await open();
+    apply(...loopTables(3));
+
+    expect(apply(text).error).toMatch(/may not be/);
+  },
+);

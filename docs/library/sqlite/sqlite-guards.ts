@@ -341,8 +341,9 @@ export class Guards {
       code === SQLITE_CREATE_TABLE && name === `${table.name}_content`;
     if (this.#changes.some(isContent) && !/contentless_u/i.test(text)) return;
     throw new Refusal(
-      `the full-text table ${table.name} must keep its own text. Remove the content option. In its triggers, ` +
-        `replace the 'delete' command with DELETE FROM ${table.name} WHERE rowid = the old row's key.`,
+      `the full-text table ${table.name} must keep its own text. Remove the content option. ` +
+        `In its triggers, replace the 'delete' command with DELETE FROM ${table.name} ` +
+        "WHERE rowid = the old row's key.",
     );
   }
 

@@ -164,7 +164,7 @@ class CountedStatement {
   }
 
   toString(): string {
-    const sorted = this.#insertions.toSorted(([left], [right]) => left - right);
+    const sorted = [...this.#insertions].sort(([left], [right]) => left - right);
     const pieces = sorted.map(([end, addition], at) => this.#text.slice(sorted[at - 1]?.[0], end) + addition);
     return pieces.join('') + this.#text.slice(sorted.at(-1)?.[0]);
   }

@@ -75,7 +75,7 @@ async function start(
   return { nodes, failure, stop };
 }
 
-it('rows that JavaScript has made from the clock and a constant are on all members after a restart', async () => {
+it('rows made from the clock and an edited constant are on all members after a restart', async () => {
   const [folder, peers] = [newDirectory(), await freePeers(IDS)];
   const before = await start(folder, peers, () => new SqliteMachine());
   const session = await openSession(defined(before.nodes[0]));
@@ -92,7 +92,7 @@ it('rows that JavaScript has made from the clock and a constant are on all membe
   for (const node of nodes) expect(await read(node, sql`SELECT * FROM payments`)).toEqual(acknowledged);
 });
 
-it('a cluster moves from the example of 0.5.0 as the changelog says, and loses nothing by a shortcut', async () => {
+it('a cluster moves from the old example as the changelog says, and a shortcut loses nothing', async () => {
   const old = await importOldExample();
   const bank2 = { ...old.bank, schema: 'CREATE VIEW pairs AS SELECT a.name FROM accounts a, accounts b' };
   const [folder, moved, peers] = [newDirectory(), newDirectory(), await freePeers(IDS)];

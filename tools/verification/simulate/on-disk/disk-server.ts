@@ -28,6 +28,10 @@ export class DiskServer extends SimulatedMachine {
   isWanted = true;
   /** Whether the node has reported that it gave up a backup in order to save. */
   hasDroppedBackup = false;
+  /** What a save takes beyond its writes. */
+  saveTicks = 0;
+  slowSaveCount = 0;
+  slowSaveEndTick = 0;
   onStep: (step: Step) => void = () => {};
   /** Called once, just before the process ends. */
   onCrash: (() => void) | null = null;
@@ -92,7 +96,14 @@ export class DiskServer extends SimulatedMachine {
     const onStep = (step: Step) => life.isAlive && this.onStep(step);
     const fail = (check: string, seen: string) => life.isAlive && world.fail(check, id, seen);
     const isStarting = () => this.program === null;
-    const machine = new ListMachine({ files, paddingBytes, ownIds: this.#ownIds, isStarting, onStep, fail });
+    const delaySave = () => {
+      if (this.saveTicks === 0) return null;
+      this.slowSaveCount += 1;
+      this.slowSaveEndTick = world.timeline.tick + this.saveTicks;
+      return world.timeline.sleep(this.saveTicks, life);
+    };
+    const ownIds = this.#ownIds;
+    const machine = new ListMachine({ files, paddingBytes, ownIds, isStarting, onStep, delaySave, fail });
     const open = files.open.bind(files);
     files.open = (path, mode) => {
       if (mode === 'create' && THIN_NAME.test(path)) onStep('thin');

@@ -15,6 +15,8 @@ interface ListDependencies {
   readonly ownIds: Set<number>;
   isStarting(): boolean;
   onStep(step: Step): void;
+  /** Null unless this save is slow. */
+  delaySave(): Promise<void> | null;
   fail(check: string, seen: string): void;
 }
 
@@ -58,6 +60,8 @@ export class ListMachine implements DiskMachine {
     this.#enter('save');
     this.#isSaving = true;
     ownIds.add(id);
+    const delay = this.#dependencies.delaySave();
+    if (delay !== null) await delay;
     const text = Buffer.from(`[${String(id).padStart(15)},[${this.numbers}]]`);
     const bytes = Buffer.concat([Buffer.alloc(CHECKSUM_BYTES + paddingBytes, String(id)), text]);
     bytes.writeUInt32LE(checksumOf(bytes));

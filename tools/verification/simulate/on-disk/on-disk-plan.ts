@@ -16,5 +16,7 @@ export function drawOnDisk(seed: number) {
     storeBytes,
     maxUnsavedBytes: random.pick([2 ** 14, 2 ** 16]),
     compactionLimits: { pieceBytes, ...(random.chance(0.2) && { keptEntries: random.pick([0, 5]) }) },
+    /** Whose saves become slow after the faults. */
+    slowSaves: random.pick([null, null, 'leader', 'all'] as const),
   };
 }

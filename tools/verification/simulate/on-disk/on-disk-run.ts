@@ -9,6 +9,7 @@ import type { World } from '../world.ts';
 import { DiskServer } from './disk-server.ts';
 import { ListClients } from './list-clients.ts';
 import type { Step } from './list-machine.ts';
+import { saveSlowly } from './slow-saves.ts';
 
 const POLL_TICKS = 20;
 /** How long a fault waits for the situation at which it aims. */
@@ -68,6 +69,9 @@ export class OnDiskRun {
       await clients.backUp(random.pick(servers));
       return clients.backup !== null;
     });
+    if (plan.onDisk?.slowSaves === null) return;
+    await saveSlowly(this.#world, servers, clients);
+    await this.#heal();
   }
 
   async #restore({ file, acknowledged }: NonNullable<ListClients['backup']>): Promise<void> {

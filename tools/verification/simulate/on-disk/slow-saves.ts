@@ -1,0 +1,57 @@
+/** Makes saves slow in a healthy cluster under load, and checks that they pause nobody else. */
+
+import { defined } from '../../../../runtime/base/assert.ts';
+import { openSession } from '../../../../runtime/raft/sessions/client-session.ts';
+import type { HostsPlan } from '../hosts/hosts-plan.ts';
+import type { World } from '../world.ts';
+import type { DiskServer } from './disk-server.ts';
+import type { ListClients } from './list-clients.ts';
+
+const SAVE_TICKS = 3000;
+const PHASE_TICKS = 3 * SAVE_TICKS;
+const MAX_PAUSE_TICKS = 1000;
+const PROBE_TICKS = 100;
+
+export async function saveSlowly(
+  world: World<HostsPlan>,
+  servers: readonly DiskServer[],
+  clients: ListClients,
+): Promise<void> {
+  const { timeline } = world;
+  const { slowSaves } = defined(world.plan.onDisk);
+  const statusOf = ({ program }: DiskServer) => defined(program).member.status();
+  const leader = servers.find((server) => statusOf(server).leaderId === server.id);
+  if (slowSaves === null || leader === undefined) return;
+  const slow = slowSaves === 'all' ? servers : [leader];
+  const termBefore = statusOf(leader).currentTerm;
+  const endTick = timeline.tick + PHASE_TICKS;
+  const probe = async (server: DiskServer, kind: 'write' | 'read') => {
+    const program = defined(server.program);
+    const opened = await program.call('open a session', () => openSession(program.member));
+    if (typeof opened !== 'object') return world.fail('paused', server.id, 'No session opens.');
+    for (; timeline.tick < endTick; await timeline.sleep(PROBE_TICKS)) {
+      const beganTick = timeline.tick;
+      const outcome = await program.call(kind, () =>
+        kind === 'read'
+          ? program.member.read(Buffer.of(0))
+          : opened.result.propose(Buffer.from(String(++clients.writeCount))),
+      );
+      // A read needs the state of its own member.
+      const waitedTicks = timeline.tick - Math.max(beganTick, kind === 'read' ? server.slowSaveEndTick : 0);
+      if (typeof outcome === 'object' && waitedTicks <= MAX_PAUSE_TICKS) continue;
+      const result = typeof outcome === 'object' ? 'done' : outcome;
+      world.fail('paused', server.id, `A ${kind} has waited for ${waitedTicks} ticks, and is ${result}.`);
+    }
+  };
+  world.note('fault', {}, `slow saves on ${slow.map(({ id }) => id)}`);
+  for (const server of slow) server.saveTicks = SAVE_TICKS;
+  clients.isPaused = false;
+  const probes = servers.flatMap((server) => [probe(server, 'write'), probe(server, 'read')]);
+  await Promise.all([clients.backUp(leader), ...probes]);
+  for (const server of slow) server.saveTicks = 0;
+  const elections = statusOf(leader).currentTerm - termBefore;
+  const saves = servers.reduce((sum, { slowSaveCount }) => sum + slowSaveCount, 0);
+  // The last transfer may precede its save.
+  if (elections > saves + 1)
+    world.fail('paused', null, `${saves} slow saves have caused ${elections} elections.`);
+}

@@ -9,5 +9,5 @@ export const chartDigests = {
   admission: '0d901b73',
   lockRequest: '311a15d1',
   migration: '361978a7',
-  server: '50a71946',
+  server: '540e0512',
 };

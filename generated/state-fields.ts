@@ -194,6 +194,7 @@ export const stateFields = {
   lastApplied: { kind: 'number', name: 'LogIndex' },
   applyingIndex: { kind: 'number', name: 'LogIndex' },
   machineIsBehind: { kind: 'boolean' },
+  saveStage: { kind: 'choice', values: ['long', 'none', 'short'] },
   durableIndex: { kind: 'number', name: 'LogIndex' },
   leaderId: { kind: 'nullable', item: { kind: 'string', name: 'NodeId' } },
   campaignBar: { kind: 'nullable', item: CampaignBar },

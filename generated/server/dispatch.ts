@@ -19,6 +19,7 @@ import type {
   PeerUnreachable,
   ReconfigurationRequested,
   RestoreProgressed,
+  SaveStageChanged,
   ServerEvent,
   SnapshotFailed,
   SnapshotSaved,
@@ -47,6 +48,7 @@ import {
   candidateOnPreVoteRequest,
   candidateOnRequestVoteRequest,
   candidateOnRequestVoteResponse,
+  candidateOnSaveStageChanged,
 } from './candidate.ts';
 import {
   followerAfterElectionTimeout,
@@ -102,6 +104,7 @@ import {
   preCandidateOnPreVoteRequest,
   preCandidateOnPreVoteResponse,
   preCandidateOnRequestVoteRequest,
+  preCandidateOnSaveStageChanged,
 } from './pre-candidate.ts';
 import type { ConnectedEffects, Server, Timeout } from './role.ts';
 import {
@@ -125,6 +128,7 @@ import {
   serverOnReconfigurationRequested,
   serverOnRequestVoteResponse,
   serverOnRestoreProgressed,
+  serverOnSaveStageChanged,
   serverOnSnapshotFailed,
   serverOnSnapshotSaved,
   serverOnTimeoutNowRequest,
@@ -166,6 +170,8 @@ export function dispatch(server: Server, event: ServerEvent | Timeout, effects: 
       return dispatchEntriesApplied(server, event, effects);
     case 'MachineLagChanged':
       return dispatchMachineLagChanged(server, event, effects);
+    case 'SaveStageChanged':
+      return dispatchSaveStageChanged(server, event, effects);
     case 'CampaignBarred':
       return dispatchCampaignBarred(server, event, effects);
     case 'CampaignAllowed':
@@ -468,6 +474,24 @@ function dispatchMachineLagChanged(
       return false;
     default:
       return serverOnMachineLagChanged(server, event, effects);
+  }
+}
+
+function dispatchSaveStageChanged(
+  server: Server,
+  event: SaveStageChanged,
+  effects: ConnectedEffects,
+): boolean {
+  switch (server.role) {
+    case 'preCandidate':
+      return preCandidateOnSaveStageChanged(server, event, effects);
+    case 'candidate.volunteer':
+    case 'candidate.nominee':
+      return candidateOnSaveStageChanged(server, event, effects);
+    case 'halted':
+      return false;
+    default:
+      return serverOnSaveStageChanged(server, event, effects);
   }
 }
 

@@ -325,6 +325,17 @@ export const serverBranches: readonly Omit<Branch, 'number'>[] = [
   },
   {
     state: '',
+    on: 'SaveStageChanged',
+    guard: null,
+    target: null,
+    reenter: false,
+    actions: ['recordSaveStage'],
+    looksAgain: false,
+    why: 'A save of the state machine begins, has become long, or is over.',
+    citation: 'thesis §5.2',
+  },
+  {
+    state: '',
     on: 'CampaignBarred',
     guard: null,
     target: null,

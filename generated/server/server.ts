@@ -18,6 +18,7 @@ import type {
   PeerUnreachable,
   ReconfigurationRequested,
   RestoreProgressed,
+  SaveStageChanged,
   SnapshotFailed,
   SnapshotSaved,
   TransferRequested,
@@ -72,6 +73,7 @@ import { oldLeaseMayBeInForce, waitOutOldLease } from '../../spec/rules/leases.t
 import { recordMachineLag } from '../../spec/rules/readiness.ts';
 import { notifyFollowersOfCompaction } from '../../spec/rules/replication.ts';
 import { holdsCommands, recordRestore, refuseUntilRestored } from '../../spec/rules/restored-voters.ts';
+import { recordSaveStage } from '../../spec/rules/saves.ts';
 import { adoptTerm, termIsNewer, termIsOlder } from '../../spec/rules/terms.ts';
 import { enterFollower, enterFollowerHearing, exitInsideServer } from './enter-exit.ts';
 import * as first from './numbers.ts';
@@ -387,6 +389,20 @@ export function serverOnMachineLagChanged(
 ): boolean {
   effects.took(first.serverOnMachineLagChanged);
   recordMachineLag(server, event);
+  return false;
+}
+
+/**
+ * A save of the state machine begins, has become long, or is over.
+ * @thesis §5.2
+ */
+export function serverOnSaveStageChanged(
+  server: Server,
+  event: SaveStageChanged,
+  effects: ConnectedEffects,
+): boolean {
+  effects.took(first.serverOnSaveStageChanged);
+  recordSaveStage(server, event);
   return false;
 }
 

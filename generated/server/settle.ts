@@ -2,7 +2,7 @@
 // Do not edit: change the source and run `npm run generate`.
 
 import { candidateAlways } from './candidate.ts';
-import { leaderAlways, leaderSupportedTransferringAlways } from './leader.ts';
+import { leaderSupportedAlways, leaderSupportedTransferringAlways } from './leader.ts';
 import { preCandidateAlways } from './pre-candidate.ts';
 import type { ConnectedEffects, Server, Settling } from './role.ts';
 import { serverAlways } from './server.ts';
@@ -19,7 +19,7 @@ export function settleOnce(server: Server, effects: ConnectedEffects): Settling 
     case 'candidate.nominee':
       return candidateAlways(server, effects);
     case 'leader.supported.heartbeat':
-      return leaderAlways(server, effects);
+      return leaderSupportedAlways(server, effects);
     case 'leader.supported.transferring.heartbeat':
       return leaderSupportedTransferringAlways(server, effects);
     default:

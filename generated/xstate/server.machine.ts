@@ -173,6 +173,10 @@ export const server = createMachine({
       description: 'The state machine has fallen behind, or has caught up.',
       actions: ['recordMachineLag'],
     },
+    SaveStageChanged: {
+      description: 'A save of the state machine begins, has become long, or is over. (thesis §5.2)',
+      actions: ['recordSaveStage'],
+    },
     CampaignBarred: {
       description: 'The server starts no election from now on. (§5.2)',
       actions: ['barCampaign'],
@@ -586,6 +590,12 @@ export const server = createMachine({
           target: '#server.follower',
           actions: ['recordMachineLag'],
         },
+        SaveStageChanged: {
+          description: 'Nor could it serve them during a long save. (§5.2)',
+          guard: 'saveBecameLong',
+          target: '#server.follower',
+          actions: ['recordSaveStage'],
+        },
         ElectionRequested: [
           {
             description:
@@ -680,6 +690,12 @@ export const server = createMachine({
           guard: 'machineFellBehind',
           target: '#server.follower',
           actions: ['recordMachineLag'],
+        },
+        SaveStageChanged: {
+          description: 'Nor could it serve them during a long save. (§5.2)',
+          guard: 'saveBecameLong',
+          target: '#server.follower',
+          actions: ['recordSaveStage'],
         },
         ElectionRequested: [
           {
@@ -880,6 +896,14 @@ export const server = createMachine({
             'A majority responded within the last election timeout. The state is re-entered for each new period. (thesis §6.2)',
           initial: 'heartbeat',
           entry: ['startCheckQuorumPeriod'],
+          always: {
+            description:
+              "All clients would wait for the leader's long save, so another voter takes over. (thesis §3.10)",
+            guard: 'saveCallsForTransfer',
+            target: '#server.leader.supported.transferring',
+            reenter: true,
+            actions: ['yieldForSave'],
+          },
           after: {
             minimumElectionTimeout: [
               {

@@ -59,10 +59,11 @@ export function takeProposals({ pendingProposals }: ServerState, through: LogInd
 
 /**
  * The next leader decides whether these entries are committed, so their result is unknown. Entries that are
- * being applied are committed, and get their responses later. @paper §8
+ * being applied are committed, and get their responses later, unless those would wait for a long save.
+ * @paper §8
  */
 export function abandonProposals(state: ServerState, _event: unknown, effects: Effects): void {
-  const promised = takeProposals(state, state.applyingIndex);
+  const promised = takeProposals(state, state.saveStage === 'long' ? state.lastApplied : state.applyingIndex);
   answerUnknown(state.pendingProposals, effects);
   state.pendingProposals = promised;
 }

@@ -21,12 +21,12 @@ export function machineFellBehind(_state: ServerState, { isBehind }: MachineLagC
 }
 
 /**
- * The state machine is behind, and has entries to work on. It finishes them without a leader, so this never
- * prevents an election for good. A server that only lacks entries may campaign: voters judge its log.
- * @paper §5.2, §5.4.1
+ * The state machine is behind and has entries to work on, or is in a long save. It finishes either without a
+ * leader, so this never prevents an election for good. A server that only lacks entries may campaign: voters
+ * judge its log. @paper §5.2, §5.4.1
  */
-export function isStillApplying({ machineIsBehind, lastApplied, applyingIndex }: ServerState): boolean {
-  return machineIsBehind && lastApplied < applyingIndex;
+export function isStillApplying(state: ServerState): boolean {
+  return (state.machineIsBehind && state.lastApplied < state.applyingIndex) || state.saveStage === 'long';
 }
 
 /**
@@ -36,8 +36,9 @@ export function isStillApplying({ machineIsBehind, lastApplied, applyingIndex }:
  * such as the first one of a new cluster, is no backlog. @thesis §4.2.1
  */
 export function readinessOf(state: ServerState): Readiness {
-  const { machineIsBehind, lastApplied, commitIndex, logStart, compactionLimits } = state;
-  if (machineIsBehind) return 'behind';
+  const { machineIsBehind, saveStage, lastApplied, commitIndex, logStart, compactionLimits } = state;
+  if (machineIsBehind || saveStage === 'long') return 'behind';
+  if (saveStage === 'short') return 'starting';
   const bootIndex = compactionLimits.keptBytes === undefined ? logStart.index : snapshotIndex(state);
   return lastApplied === bootIndex && commitIndex > lastApplied + 1 ? 'starting' : 'ready';
 }

@@ -6,7 +6,9 @@
 import {
   type CompactionRequested,
   entryAt,
+  followerNeedsThisLeader,
   type NodeId,
+  type SaveStageChanged,
   type ServerState,
   type SnapshotMetadata,
   snapshotIndex,
@@ -17,6 +19,7 @@ import { defined } from '../../base/assert.ts';
 import { SnapshotRefusedError } from '../../base/errors.ts';
 import type { RaftNodeSettings } from '../raft-node-options.ts';
 import type { SnapshotSource } from '../state-machine.ts';
+import { SaveStages } from './save-stages.ts';
 import type { SnapshotCoordinator } from './snapshot-coordinator.ts';
 
 /** The share of `maxUnsavedBytes` at which a save is due. */
@@ -37,19 +40,25 @@ interface Reader {
   readonly index: number;
   offset: number;
   advancedMs: number;
+  /** The fewest entries that a follower has lacked since it has installed the snapshot. */
+  lag?: number;
 }
 
 interface SaveScheduleDependencies {
   readonly server: ServerState;
-  readonly settings: Pick<RaftNodeSettings, 'id' | 'storage' | 'transport' | 'clock' | 'onProblem'>;
+  readonly settings: Pick<
+    RaftNodeSettings,
+    'id' | 'storage' | 'transport' | 'clock' | 'timers' | 'onProblem'
+  >;
   readonly machine: { readonly replayMs: number };
   readonly snapshots: Pick<SnapshotCoordinator, 'isTaking' | 'read'>;
   /** Delivers an event to the core. */
-  readonly onEvent: (event: CompactionRequested) => void;
+  readonly onEvent: (event: CompactionRequested | SaveStageChanged) => void;
 }
 
 export class SaveSchedule {
   readonly #dependencies: SaveScheduleDependencies;
+  readonly #stages: SaveStages;
   readonly #backups = new Set<Reader>();
   /** Each outlasts a lost connection or a restart of its follower, after which the transfer may go on. */
   readonly #transfers = new Map<NodeId, Reader>();
@@ -62,6 +71,7 @@ export class SaveSchedule {
 
   constructor(dependencies: SaveScheduleDependencies) {
     this.#dependencies = dependencies;
+    this.#stages = new SaveStages(dependencies.server, dependencies.settings);
     defined(dependencies.settings.storage.machineFiles).hasRun = true;
   }
 
@@ -82,9 +92,17 @@ export class SaveSchedule {
     const isFull = server.snapshot !== null && settings.storage.thinBytes === undefined;
     const isAwaited = this.#backups.size > 0 && [...this.#backups].some((backup) => !this.#isCovered(backup));
     const isDue = (share >= DUE_SHARE || isFull || isAwaited) && snapshotIsPossible(server);
+    // Less work does not count, because some of the cost of a save is fixed.
+    const bytes = Math.max(share, DUE_SHARE) * defined(settings.storage.machineFiles).maxUnsavedBytes;
+    this.#endTransfers(isDue && this.#stages.willBeLong(bytes));
     this.#watchTransfers(isDue);
-    if (!isDue || settings.clock.nowMs() < this.#retryAtMs) return;
-    if (this.isPinned) return this.#reportDelay(share);
+    const isWanted = isDue && settings.clock.nowMs() >= this.#retryAtMs;
+    const isDelayed = isWanted && this.isPinned;
+    const stage = this.#stages.advance(isWanted && !isDelayed, bytes);
+    // The step for this event calls `observe` again.
+    if (stage !== server.saveStage) return onEvent({ type: 'SaveStageChanged', stage });
+    if (isDelayed) return this.#reportDelay(share);
+    if (!this.#stages.mayBegin) return;
     if (this.#readers().length > 0) this.#dropReaders();
     this.#retryAtMs = settings.clock.nowMs() + RETRY_MS;
     onEvent({ type: 'CompactionRequested' });
@@ -145,6 +163,7 @@ export class SaveSchedule {
       this.#retryAtMs = Number.NEGATIVE_INFINITY;
       this.#reportedShare = 1;
       this.#transfers.clear();
+      this.#stages.noteSaved();
     }
     const unsaved = this.#unsaved;
     for (; unsaved.index < server.lastApplied; unsaved.index += 1)
@@ -158,13 +177,27 @@ export class SaveSchedule {
   }
 
   /**
+   * A transfer ends when the follower has installed the files. A long save changes the leader, so for such a
+   * save it lasts while the follower gains on the log, until it has caught up.
+   */
+  #endTransfers(willBeLong: boolean): void {
+    const { server } = this.#dependencies;
+    for (const [id, reader] of this.#transfers) {
+      const matchIndex = server.followers.get(id)?.matchIndex ?? reader.index;
+      if (matchIndex < reader.index) continue;
+      const lag = server.lastApplied - matchIndex;
+      if (!willBeLong || !followerNeedsThisLeader(server, id)) this.#transfers.delete(id);
+      else if (lag < (reader.lag ?? Number.POSITIVE_INFINITY))
+        this.#transfers.set(id, { ...reader, lag, advancedMs: this.#idleMs() });
+    }
+  }
+
+  /**
    * A follower that begins again has advanced only once it is further than before. Otherwise followers that
    * reject the files would prevent all saves. While no save is due, it can be given another chance.
    */
   #watchTransfers(isDue: boolean): void {
     const { server, settings } = this.#dependencies;
-    for (const [id, { index }] of this.#transfers)
-      if ((server.followers.get(id)?.matchIndex ?? index) >= index) this.#transfers.delete(id);
     for (const { id, snapshotIndex: index, snapshotOffset: offset } of server.followers.values()) {
       if (index === 0 || !settings.transport.isReachable(id)) continue;
       const knownOffset = this.#transfers.get(id)?.offset ?? -1;

@@ -20,14 +20,18 @@ export class RequestQueue {
     this.#requests.push(request);
   }
 
-  /** Takes the requests out. During a pause, the commands stay, except those that keep a lock alive. */
-  take(): readonly ClientRequest[] {
+  /**
+   * Takes the requests out. During a pause, the commands stay, except those that keep a lock alive. With
+   * `defersCommands`, all commands stay.
+   */
+  take(defersCommands = false): readonly ClientRequest[] {
     const requests = this.#requests;
     this.#requests = [];
-    if (requests.length === 0 || this.#isPaused?.() !== true) return requests;
+    if (requests.length === 0 || !(defersCommands || this.#isPaused?.() === true)) return requests;
     const passing: ClientRequest[] = [];
     for (const request of requests)
-      if (request.kind === 'command' && !this.#isUrgent(request.payload)) this.#requests.push(request);
+      if (request.kind === 'command' && (defersCommands || !this.#isUrgent(request.payload)))
+        this.#requests.push(request);
       else passing.push(request);
     return passing;
   }

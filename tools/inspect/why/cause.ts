@@ -39,6 +39,7 @@ const environmentEvents = new Set([
   'DiskFilled',
   'DiskFreed',
   'MachineLagChanged',
+  'SaveStageChanged',
   'CampaignBarred',
   'CampaignAllowed',
   'RestoreProgressed',

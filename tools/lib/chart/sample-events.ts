@@ -70,6 +70,7 @@ const typesWithRules: ReadonlySet<string> = new Set<ServerEvent['type']>([
   'EntriesSaved',
   'EntriesApplied',
   'MachineLagChanged',
+  'SaveStageChanged',
   'CampaignBarred',
   'CampaignAllowed',
   'RestoreProgressed',

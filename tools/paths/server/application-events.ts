@@ -44,6 +44,15 @@ export function readinessEvents(role: string, state: ServerState): readonly Draf
   ];
 }
 
+/** Events for a save that is short or long, with a follower that could take over. */
+export function saveEvents(role: string, state: ServerState): readonly Draft[] {
+  const stage = ({ none: 'short', short: 'long', long: 'none' } as const)[state.saveStage];
+  const own: Draft[] = [allSaved(state), { type: 'SaveStageChanged', stage }];
+  if (role.startsWith('candidate')) return [...own, ...grants(state, n2)];
+  if (!role.startsWith('leader')) return [...own, { type: 'ElectionRequested' }];
+  return [...own, appendResponse(state, n2, lastLogIndex(state))];
+}
+
 export const isApplying = ({ lastApplied, applyingIndex }: ServerState) => lastApplied < applyingIndex;
 
 /** While entries are being applied, offers only the completion event, so that a graph can go deeper. */

@@ -35,6 +35,7 @@ const listedTypes: ReadonlySet<EventType> = new Set<EventType>([
   'EntriesSaved',
   'EntriesApplied',
   'MachineLagChanged',
+  'SaveStageChanged',
   'CampaignBarred',
   'CampaignAllowed',
   'RestoreProgressed',

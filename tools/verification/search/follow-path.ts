@@ -28,7 +28,13 @@ const kinds: Readonly<Record<string, string>> = {
   PeerGone: 'hint',
 };
 
-const mayComeAnyTime = ['MachineLagChanged', 'CampaignBarred', 'CampaignAllowed', 'RestoreProgressed'];
+const mayComeAnyTime = [
+  'MachineLagChanged',
+  'SaveStageChanged',
+  'CampaignBarred',
+  'CampaignAllowed',
+  'RestoreProgressed',
+];
 
 /** A server restarts and takes the whole path, or joins it at a step that begins in its present role. */
 export function followPath(run: Run, random: SeededRandom, path: readonly CoreStep[]): void {

@@ -1,82 +1,8 @@
-/** Three nodes with a state machine on disk, on the simulator's machines. A tick is a millisecond. */
+/** Transfers and backups of the files of a state machine on disk. A tick is a millisecond. */
 
 import { expect, it } from 'vitest';
-import { defined } from '../../../../runtime/base/assert.ts';
-import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
-import { type OpenNodeOptions, openNodeIn } from '../../../../runtime/node/open/open-node.ts';
-import { onDisk } from '../../../../runtime/raft/disk-machine.ts';
-import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
-import { DATA_DIRECTORY } from '../../../../tools/verification/simulate/hosts/simulated-files.ts';
-import { SimulatedMachine } from '../../../../tools/verification/simulate/hosts/simulated-machine.ts';
-import { SimulatedWires } from '../../../../tools/verification/simulate/hosts/simulated-wires.ts';
-import { World } from '../../../../tools/verification/simulate/world.ts';
-import { ADD, SavedCounter } from './saved-counter.ts';
-
-const MEBIBYTE = 1024 * 1024;
-const FILE_BYTES = 24 * MEBIBYTE;
-/** The commands that `maxUnsavedBytes` allows. */
-const MAX_UNSAVED = 80;
-
-/** n1 leads. */
-async function cluster(bytesPerTick = 100_000) {
-  const plan = drawHostsPlan(1, 0, { slow: true });
-  const slow = { ...defined(plan.slow), roundTripTicks: 2, near: [] };
-  const world = new World({ ...plan, slow, bytesPerTick }, null);
-  world.timeline.settlesAllPromises = true;
-  const wires = new SimulatedWires(world);
-  const problems: string[] = [];
-  const pass = (ticks: number) => world.advance(ticks, plan.eagerTurns);
-  const finish = async <Result>(call: Promise<Result>) => {
-    let isSettled = false;
-    void Promise.allSettled([call]).then(() => (isSettled = true));
-    while (!isSettled) await pass(1);
-    return await call;
-  };
-  const memberOf = (number: number) => {
-    const member = {
-      machine: new SimulatedMachine(number, world, wires),
-      counter: new SavedCounter(undefined, FILE_BYTES),
-      node: undefined as unknown as RaftNode,
-      async start(options: Partial<OpenNodeOptions> = {}) {
-        const opening = openNodeIn(member.machine.boot(), {
-          id: `n${number + 1}`,
-          dataDir: DATA_DIRECTORY,
-          clusterToken: 'on disk',
-          peers: { n1: '127.0.0.1:2380', n2: '127.0.0.2:2380', n3: '127.0.0.3:2380' },
-          priorities: { n1: 1 },
-          // Left from the time in memory. It must not shorten the log that a follower needs.
-          compactionLimits: { keptEntries: 2 },
-          stateMachine: onDisk(member.counter, { maxUnsavedBytes: MAX_UNSAVED * (512 + ADD.length) }),
-          onProblem: ({ kind, detail }) =>
-            ['snapshotRefused', 'saveDelayed'].includes(kind) && problems.push(detail),
-          ...options,
-        });
-        member.node = await finish(opening);
-      },
-    };
-    return member;
-  };
-  const [n1, n2, n3] = [memberOf(0), memberOf(1), memberOf(2)];
-  for (const member of [n1, n2, n3]) await member.start();
-  await pass(8000);
-  expect(n1.node.status().leaderId).toBe('n1');
-  const add = async (count: number) => {
-    for (let done = 0; done < count; done += 1) await finish(n1.node.propose(ADD));
-  };
-  return { n1, n2, n3, wires, timeline: world.timeline, problems, pass, finish, add };
-}
-
-/** n3 is down, and lacks more than the log holds. */
-async function beforeTransfer(bytesPerTick?: number) {
-  const started = await cluster(bytesPerTick);
-  await started.add(20);
-  await started.pass(100);
-  started.n3.machine.crash();
-  await started.add(5 * MAX_UNSAVED);
-  await started.pass(2000);
-  started.n1.counter.readBytes = 0;
-  return started;
-}
+import { ADD } from './saved-counter.ts';
+import { beforeTransfer, cluster, FILE_BYTES, MAX_UNSAVED, MEBIBYTE } from './saving-cluster.ts';
 
 it('a follower that has missed several saves gets the log, even from a restarted leader', async () => {
   const { n1, n2, n3, pass, add } = await cluster();
@@ -249,18 +175,19 @@ it('a follower that rejects the files of the leader keeps its own, also over a r
   expect(n3.counter.count).toBe(n1.counter.count);
 });
 
-it('a save of several election timeouts causes no election', async () => {
-  const { n1, pass, finish, add } = await cluster();
+it("a follower's save of several election timeouts causes no election", async () => {
+  const { n1, n2, pass, finish, add } = await cluster();
   const { currentTerm } = n1.node;
-  const save = n1.counter.save.bind(n1.counter);
+  const save = n2.counter.save.bind(n2.counter);
   let endSave = () => {};
   await add(1);
-  n1.counter.save = (id) => new Promise((resolve) => (endSave = () => resolve(save(id))));
+  await pass(100);
+  n2.counter.save = (id) => new Promise((resolve) => (endSave = () => resolve(save(id))));
 
-  n1.node.trigger({ type: 'CompactionRequested' });
+  n2.node.trigger({ type: 'CompactionRequested' });
   const waiting = n1.node.propose(ADD);
   await pass(4000);
-  expect(n1.counter.count).toBe(1);
+  expect(n2.counter.count).toBe(1);
   endSave();
   await finish(waiting);
 
@@ -294,9 +221,12 @@ it('a backup begins although each save makes the next one due', async () => {
 });
 
 it('a follower that is down delays no save', async () => {
-  const { n1, add } = await beforeTransfer();
+  const { n1, add, pass } = await beforeTransfer();
+  n1.counter.largestSave = 0;
 
-  await add(MAX_UNSAVED);
+  // A leader waits three heartbeats before any save, so faster writes would add to it.
+  for (let done = 0; done < MAX_UNSAVED / 2; done += 1) await add(1).then(() => pass(200));
 
+  expect(n1.counter.largestSave).toBeGreaterThan(0);
   expect(n1.counter.largestSave).toBeLessThanOrEqual(MAX_UNSAVED / 8 + 1);
 });

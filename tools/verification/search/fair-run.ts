@@ -79,14 +79,16 @@ class FairRun {
           run.take({ kind: 'event', server, event: { type: 'PeerUnreachable', peer } });
   }
 
-  /** Admission ends its bars, and a restore its hold. */
+  /** Admission ends its bars, a restore its hold, and a state machine its save. */
   #release(): void {
     const run = this.#run;
     const unheld = { type: 'RestoreProgressed', plannedVoters: 0, awaitsOtherGroups: false } as const;
     for (const server of run.servers.keys()) {
-      const { campaignBar, plannedVoters } = this.#serverAt(server).live;
+      const { campaignBar, plannedVoters, saveStage } = this.#serverAt(server).live;
       if (campaignBar !== null) run.take({ kind: 'event', server, event: { type: 'CampaignAllowed' } });
       if (plannedVoters > 0) run.take({ kind: 'event', server, event: unheld });
+      if (saveStage !== 'none')
+        run.take({ kind: 'event', server, event: { type: 'SaveStageChanged', stage: 'none' } });
     }
   }
 

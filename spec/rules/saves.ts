@@ -58,9 +58,16 @@ export function defersCommands(state: ServerState): boolean {
   return state.saveStage !== 'none' && leadsOtherVoters(state);
 }
 
-/** A leader first applies its log, and ends a transfer. The runtime limits the wait. @thesis §5.2 */
-export function saveMayBegin(state: ServerState): boolean {
-  return !leadsOtherVoters(state) || (state.transfer === null && logIsApplied(state));
+/**
+ * Whether a save that was announced at `announcedIndex` may begin. `waited` is in units of the time after
+ * which a save is long. A leader first applies its log, and ends a transfer. A follower first acknowledges a
+ * further entry, which tells the leader of the save. If none comes, the leader may be saving, so the follower
+ * stays able to take over. @thesis §5.2
+ */
+export function saveMayBegin(state: ServerState, announcedIndex: number, waited: number): boolean {
+  if (ledTerm(state) === null)
+    return state.saveStage === 'long' || lastLogIndex(state) > announcedIndex || waited >= 2;
+  return !leadsOtherVoters(state) || (state.transfer === null && logIsApplied(state)) || waited >= 1;
 }
 
 /**
@@ -87,10 +94,16 @@ function connectedVoters({ followers, configuration }: ServerState): DeepReadonl
   );
 }
 
-/** The active, ready and up-to-date voter of the highest priority; among equals, that with most entries. */
+/**
+ * The active, ready and up-to-date voter of the highest priority; among equals, that with most entries. Once
+ * the leader saves, a voter that has only announced its save will do: it puts that off when it campaigns.
+ */
 function successor(state: ServerState): NodeId | null {
-  const [best] = connectedVoters(state)
-    .filter(({ readiness }) => readiness === 'ready')
+  const voters = connectedVoters(state);
+  const isLastResort =
+    state.takingSnapshot !== null && voters.every(({ readiness }) => readiness !== 'ready');
+  const [best] = voters
+    .filter(({ readiness }) => readiness === (isLastResort ? 'starting' : 'ready'))
     .filter(
       ({ id, isCaughtUp, matchIndex }) =>
         isCaughtUp || (state.recentlyActive.has(id) && matchIndex >= state.commitIndex),

@@ -1,6 +1,7 @@
 /** Takes a save from due to done, times it, and tells the core whether it is short or long. */
 
 import {
+  lastLogIndex,
   type SaveStage,
   type ServerState,
   saveMayBegin,
@@ -22,7 +23,7 @@ const REPORT_HEARTBEATS = 3;
 type Stage =
   | { readonly name: 'idle' }
   | { readonly name: 'due'; readonly dueMs: number }
-  | { readonly name: 'preparing'; readonly dueMs: number; readonly sinceMs: number }
+  | { readonly name: 'preparing'; readonly dueMs: number; readonly sinceMs: number; readonly index: number }
   | { readonly name: 'saving'; readonly sinceMs: number; readonly bytes: number };
 
 export class SaveStages {
@@ -41,7 +42,9 @@ export class SaveStages {
   }
 
   get mayBegin(): boolean {
-    return this.#stage.name === 'preparing' && (saveMayBegin(this.#server) || this.#isLate(this.#stage));
+    if (this.#stage.name !== 'preparing') return false;
+    const waitedMs = this.#settings.clock.nowMs() - this.#stage.sinceMs;
+    return saveMayBegin(this.#server, this.#stage.index, waitedMs / LONG_SAVE_MS);
   }
 
   /** Whether a save of so much work is expected to be long. */
@@ -83,7 +86,9 @@ export class SaveStages {
     const reportedMs = Math.max(dueMs, this.#leaderlessMs) + REPORT_HEARTBEATS * timers.heartbeatIntervalMs;
     if (nowMs - dueMs < MAX_WAIT_MS && saveShouldWait(server, nowMs >= reportedMs))
       return { name: 'due', dueMs };
-    return stage.name === 'preparing' ? stage : { name: 'preparing', dueMs, sinceMs: nowMs };
+    return stage.name === 'preparing'
+      ? stage
+      : { name: 'preparing', dueMs, sinceMs: nowMs, index: lastLogIndex(server) };
   }
 
   #isLate({ sinceMs }: { readonly sinceMs: number }): boolean {

@@ -18,6 +18,16 @@ describe('a follower', () => {
     expect(server.last.to('n2')).toMatchObject([{ readiness }]);
   });
 
+  test('begins its save after a further entry, or after a wait (thesis §5.2)', () => {
+    const { server } = follower({ term: 1, log: [1, 1] }).step(short);
+
+    expect([saveMayBegin(server, 2, 1), saveMayBegin(server, 1, 0), saveMayBegin(server, 2, 2)]).toEqual([
+      false,
+      true,
+      true,
+    ]);
+  });
+
   test('neither campaigns nor takes over during a long save (thesis §3.10)', () => {
     const server = follower({ term: 1 }).step(long);
 
@@ -48,7 +58,7 @@ describe('a leader', () => {
   test('keeps leadership for a short save, and defers commands (thesis §3.10)', () => {
     const { server } = leading('ready', 'ready').step(short);
 
-    expect([server.transfer, defersCommands(server), saveMayBegin(server)]).toEqual([null, true, true]);
+    expect([server.transfer, defersCommands(server), saveMayBegin(server, 1, 0)]).toEqual([null, true, true]);
   });
 
   test('transfers leadership as soon as a voter has finished its own save (thesis §3.10)', () => {
@@ -62,11 +72,17 @@ describe('a leader', () => {
 
   test('applies its log before it transfers leadership or saves (thesis §3.10)', () => {
     const server = leading('ready', 'ready', { machineLags: true }).step(long);
-    expect([server.server.transfer, saveMayBegin(server.server)]).toEqual([null, false]);
+    expect([server.server.transfer, saveMayBegin(server.server, 1, 0)]).toEqual([null, false]);
 
     server.step(entriesApplied(1));
 
     expect(server.server.transfer).not.toBeNull();
+  });
+
+  test('in a long save makes do with a voter that has only announced one (thesis §3.10)', () => {
+    const server = leading('behind', 'starting').step({ type: 'CompactionRequested' }).step(long);
+
+    expect(server.server.transfer).toMatchObject({ target: 'n3' });
   });
 
   test('lets a save wait only while no other voter is ready (thesis §5.2)', () => {

@@ -10,6 +10,8 @@ import type { ListClients } from './list-clients.ts';
 const SAVE_TICKS = 3000;
 const PHASE_TICKS = 3 * SAVE_TICKS;
 const MAX_PAUSE_TICKS = 1000;
+/** A write also waits for a save that its own member begins, until that is long. */
+const LONG_SAVE_TICKS = 600;
 const PROBE_TICKS = 100;
 
 export async function saveSlowly(
@@ -38,7 +40,9 @@ export async function saveSlowly(
       );
       // A read needs the state of its own member.
       const waitedTicks = timeline.tick - Math.max(beganTick, kind === 'read' ? server.slowSaveEndTick : 0);
-      if (typeof outcome === 'object' && waitedTicks <= MAX_PAUSE_TICKS) continue;
+      const hasSavedSince = server.slowSaveEndTick - SAVE_TICKS > beganTick;
+      const maxTicks = MAX_PAUSE_TICKS + (kind === 'write' && hasSavedSince ? LONG_SAVE_TICKS : 0);
+      if (typeof outcome === 'object' && waitedTicks <= maxTicks) continue;
       const result = typeof outcome === 'object' ? 'done' : outcome;
       world.fail('paused', server.id, `A ${kind} has waited for ${waitedTicks} ticks, and is ${result}.`);
     }

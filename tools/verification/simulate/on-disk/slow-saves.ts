@@ -9,7 +9,14 @@ import type { ListClients } from './list-clients.ts';
 
 const SAVE_TICKS = 3000;
 const PHASE_TICKS = 3 * SAVE_TICKS;
-const MAX_PAUSE_TICKS = 1000;
+const NEAR_PAUSE_TICKS = 1000;
+/**
+ * On a distant link, a write waits until the leader's next heartbeat finds the save long, and for round
+ * trips: two to reach the leader and let it apply its log, two for the election, and four to reach the next
+ * leader, be committed and be applied.
+ */
+const distantPauseTicks = (roundTripTicks: number) => LONG_SAVE_TICKS + HEARTBEAT_TICKS + 8 * roundTripTicks;
+const HEARTBEAT_TICKS = 60;
 /** A write also waits for a save that its own member begins, until that is long. */
 const LONG_SAVE_TICKS = 600;
 const PROBE_TICKS = 100;
@@ -27,6 +34,7 @@ export async function saveSlowly(
   const slow = slowSaves === 'all' ? servers : [leader];
   const termBefore = statusOf(leader).currentTerm;
   const endTick = timeline.tick + PHASE_TICKS;
+  const pauseTicks = Math.max(NEAR_PAUSE_TICKS, distantPauseTicks(2 * world.plan.usualDelayTicks));
   const probe = async (server: DiskServer, kind: 'write' | 'read') => {
     const program = defined(server.program);
     const opened = await program.call('open a session', () => openSession(program.member));
@@ -41,7 +49,7 @@ export async function saveSlowly(
       // A read needs the state of its own member.
       const waitedTicks = timeline.tick - Math.max(beganTick, kind === 'read' ? server.slowSaveEndTick : 0);
       const hasSavedSince = server.slowSaveEndTick - SAVE_TICKS > beganTick;
-      const maxTicks = MAX_PAUSE_TICKS + (kind === 'write' && hasSavedSince ? LONG_SAVE_TICKS : 0);
+      const maxTicks = pauseTicks + (kind === 'write' && hasSavedSince ? LONG_SAVE_TICKS : 0);
       if (typeof outcome === 'object' && waitedTicks <= maxTicks) continue;
       const result = typeof outcome === 'object' ? 'done' : outcome;
       world.fail('paused', server.id, `A ${kind} has waited for ${waitedTicks} ticks, and is ${result}.`);

@@ -50,6 +50,8 @@ const SWEPT_PER_COMMAND = 16;
 
 /** The chunk that is being filled may be almost empty. */
 const MIN_GAP_BYTES = 32 * 1024;
+/** The share of its space limits that a store may use until the compacted history is freed. */
+const SHARE_UNTIL_SWEPT = 1.25;
 
 /** The approximate memory overhead of a log entry, excluding its command. */
 const ENTRY_BYTES = 250;
@@ -293,9 +295,11 @@ export class KeyValueMachine implements StateMachine {
   hasSpaceFor(bytes: number): boolean {
     if (this.#space === undefined) return true;
     const { store } = this.#state;
-    // Otherwise a compaction during a backup would make no room, and the disarmed alarm would return at once.
-    const pinnedBytes = store.isHistoryPinned ? Math.min(store.historyBytes, this.#space.bytes / 4) : 0;
-    return store.bytes - pinnedBytes + bytes < this.#space.bytes && store.indexBytes < this.#space.indexBytes;
+    // Otherwise a compaction during a backup would make no room, and a disarmed alarm would return at once.
+    const share = this.#isSweeping || store.isHistoryPinned ? SHARE_UNTIL_SWEPT : 1;
+    return (
+      store.bytes + bytes < share * this.#space.bytes && store.indexBytes < share * this.#space.indexBytes
+    );
   }
 
   /** The store, for the fast path of single-key reads. Undefined while a command is partly applied. */

@@ -122,7 +122,14 @@ describe('a machine with limited space', () => {
 
 it('compacted history that a backup pins leaves room for a quarter of the quota', () => {
   const bytes = 8 * 2 ** 20;
-  const machine = new KeyValueMachine({ space: { bytes, indexBytes: bytes } });
+  const later: (() => void)[] = [];
+  const machine = new KeyValueMachine({
+    space: { bytes, indexBytes: bytes },
+    later: (work) => later.push(work),
+  });
+  const runDeferred = () => {
+    while (later.length > 0) later.shift()?.();
+  };
   const fill = () => {
     while (machine.hasSpaceFor(0)) answerTo(machine, put('a', 'x'.repeat(100_000)));
   };
@@ -130,9 +137,13 @@ it('compacted history that a backup pins leaves room for a quarter of the quota'
   const backup = machine.snapshot();
 
   answerTo(machine, compact(machine.watchers.latest));
+  runDeferred();
   fill();
 
   expect(machine.storeBytes / bytes).toBeCloseTo(1.25, 1);
   backup.close();
+  // The limit must not fall before the history is freed, or the next put would raise the alarm.
+  expect(machine.hasSpaceFor(-bytes / 8)).toBe(true);
+  runDeferred();
   expect(machine.hasSpaceFor(bytes / 2)).toBe(true);
 });

@@ -4,12 +4,11 @@
  */
 
 import type { ByteString } from './byte-string.ts';
-import type { ChangeCursor } from './change-history.ts';
 import type { WorkMeter } from './work-meter.ts';
 
 /**
- * The history is divided into spans of each of these sizes, which begin at a multiple of their size. A span is
- * sorted in one step, so the largest must take only a few milliseconds.
+ * The history is divided into spans of each of these sizes, which begin at a multiple of their size. A span
+ * is sorted in one step, so the largest must take only a few milliseconds.
  */
 const SMALLEST_SPAN = 128;
 const SPAN_SIZES = [64 * SMALLEST_SPAN, 8 * SMALLEST_SPAN, SMALLEST_SPAN];
@@ -39,7 +38,9 @@ interface IndexedHistory {
   /** The position of the first change, and that after the last one. */
   readonly start: number;
   readonly end: number;
-  at(position: number): ChangeCursor;
+  at(
+    position: number,
+  ): Change & { readonly hasChange: boolean; readonly isDeletion: boolean; advance(): void };
 }
 
 /** The puts or the deletions of a span, in the order of their keys. */

@@ -307,7 +307,7 @@ function measureStreams({ program }: ComparedCluster, { clients: count, warmupMs
   return withClusters([program], ([single]) => measureOn(defined(single)), { size: 1 });
 }
 
-/** Like agents that reconnect: each watches a key or a prefix that has changed once, among many other changes. */
+/** Like agents that reconnect: each watches a key or prefix that has changed once, among many others. */
 async function measureResumption(cluster: ComparedCluster, options: LoadOptions): Promise<Measurement> {
   const { clients: count, warmupMs } = options;
   const keyOf = (agent: number) => Buffer.from(`/config/${agent}/version`);

@@ -140,7 +140,7 @@ export class Locks {
       );
     const alignsRenewals = this.#requests.size >= MAX_UNALIGNED_REQUESTS;
     const { writes } = this.#dependencies.store.windows;
-    return (await writes.underLock(job, (longer) =>
+    return (await writes.underLock(job, this.#dependencies.clock, (longer) =>
       this.#run({ name, mode, ttlMs, ifAvailable, alignsRenewals, job: longer }, signal),
     )) as Result;
   }

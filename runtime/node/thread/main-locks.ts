@@ -6,6 +6,7 @@ import type { CallWindows } from '../../member/call-window.ts';
 import type { LockSnapshot } from '../../member/locks/lock-queues.ts';
 import { checkedRequest, type Lock, type LockOptions, type Locks } from '../../member/locks/locks.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
+import { systemClock } from '../system/system-clock.ts';
 import { type MainJobs, resultOf } from './main-jobs.ts';
 import type { CallNode } from './thread-calls.ts';
 
@@ -35,7 +36,9 @@ export class MainLocks implements Pick<Locks, 'request' | 'query'> {
   async #request(name: string, rest: readonly unknown[]): Promise<unknown> {
     // Only the node's thread knows the shortest TTL.
     const { options, job } = checkedRequest([name, ...rest]);
-    return await this.#windows.writes.underLock(job, (longer) => this.#run(name, options, longer));
+    return await this.#windows.writes.underLock(job, systemClock, (longer) =>
+      this.#run(name, options, longer),
+    );
   }
 
   async #run(name: string, given: LockOptions, job: (lock: Lock | null) => unknown): Promise<unknown> {

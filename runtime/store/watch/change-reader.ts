@@ -273,7 +273,7 @@ class EventSource {
     this.#range = range;
   }
 
-  /** Whether the watcher wants the pairs that a revision has replaced, and a compaction may have freed them. */
+  /** Whether the watcher wants the pairs that a revision has replaced, and they may have been freed. */
   lacksPrevious(revision: number): boolean {
     return this.#range.prevKv && revision <= this.#store.freeableRevision;
   }

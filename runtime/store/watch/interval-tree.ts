@@ -22,8 +22,8 @@ interface Node<Item> extends Interval {
 type Tree<Item> = Node<Item> | undefined;
 
 /**
- * A treap of distinct intervals, ordered by start and then by end. Insertion, removal and lookup take time proportional to its height,
- * which is twenty to thirty for ten thousand intervals.
+ * A treap of distinct intervals, ordered by start and then by end. Insertion, removal and lookup take time
+ * proportional to its height, which is twenty to thirty for ten thousand intervals.
  */
 export class IntervalTree<Item> {
   #root: Tree<Item>;

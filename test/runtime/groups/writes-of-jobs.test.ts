@@ -1,5 +1,6 @@
-/** A lock or a handover waits for the writes of its job, and for no others of its host. */
+/** A lock or a handover waits for the writes of its job, and only briefly for others of its host. */
 
+import { EventEmitter, once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
 import { openMap } from '../../../runtime/member/maps/shared-map.ts';
@@ -9,8 +10,8 @@ import { VirtualHosts } from './virtual-hosts.ts';
 
 const NAMES = ['h1', 'h2', 'h3'];
 const LARGE = 'x'.repeat(20_000);
-/** Far less than a request timeout. */
-const PROMPT_MS = 1000;
+/** The second for which a job waits for unknown writes, and a handover. */
+const PROMPT_MS = 1500;
 const nothing = () => {};
 
 /** h3 gets no large entry, so it lags in the group `archive`, which h1 leads. */
@@ -76,7 +77,7 @@ describe.each(Object.entries(holders))('the next holder of the %s', (_, hold) =>
     return [whileLagging, await hosts.settle(next)];
   }
 
-  it.each(Object.entries(writers))("does not wait for other code's write to a %s", async (_, write) => {
+  it.each(Object.entries(writers))("waits only briefly for other code's write to a %s", async (_, write) => {
     const lagging = await openLagging();
 
     expect(await afterJob(lagging, nothing, () => write(lagging))).toEqual(['begun', 'begun']);
@@ -114,4 +115,23 @@ it('a lock waits for the write of an inner job that its job has not awaited', as
   expect(await Promise.race([released, hosts.pass(PROMPT_MS).then(() => 'held')])).toBe('held');
   hosts.isLost = () => false;
   await hosts.settle(released);
+});
+
+it("a lock waits for the writes of its job's listener, which run in the context of their emitter", async () => {
+  const { hosts, near } = await openLagging();
+  const feed = new EventEmitter();
+  let openCount = 100;
+  const writeAll = () => {
+    for (let at = 0; at < 100; at++)
+      void openMap(near, 'map')
+        .update('key', () => at)
+        .then(() => (openCount -= 1));
+  };
+  const { locks } = hosts.host('h1');
+  const released = locks.request('lock', () => once(feed.on('rows', writeAll), 'rows')).then(() => openCount);
+  while (feed.listenerCount('rows') === 0) await hosts.pass(100);
+
+  feed.emit('rows');
+
+  expect(await hosts.settle(released)).toBe(0);
 });

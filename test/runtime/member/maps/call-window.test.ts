@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { NoLeaderError, OutcomeUnknownError, StoreFullError } from '../../../../runtime/base/errors.ts';
 import { type Abort, abortable } from '../../../../runtime/member/abort.ts';
 import { type CallOutcome, CallWindows, SharedLoad } from '../../../../runtime/member/call-window.ts';
+import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
 import type { RequestLimits } from '../../../../runtime/raft/requests/request-limits.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 
@@ -302,7 +303,7 @@ it('ends a job after the writes in flight that it made, but not after an earlier
   const ended: string[] = [];
   const run = (name: string, job: () => unknown) =>
     void windows.writes
-      .underLock(job, async (longer) => longer({ isHeld: () => true }))
+      .underLock(job, new VirtualClock(), async (longer) => longer({ isHeld: () => true }))
       .then(() => ended.push(name));
   call(300);
 

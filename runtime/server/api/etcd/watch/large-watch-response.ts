@@ -58,8 +58,8 @@ export class LargeWatchResponse {
   }
 
   /**
-   * Ends a response that has begun with the cancellation of its watch. Returns undefined if the response began
-   * with its length, because the client would wait for the missing bytes.
+   * Ends a response that has begun with the cancellation of its watch. Returns undefined if the response
+   * began with its length, because the client would wait for the missing bytes.
    */
   cancel(fields: Partial<WatchResult>): WatchResult | undefined {
     if (this.#sizeOf !== undefined) return undefined;

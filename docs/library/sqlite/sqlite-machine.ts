@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { DiskMachine, DiskSink, RaftError } from 'raftchart/node';
 import { fromJson, type Statement } from './sql.js';
-import { FileWorker, saveIdOf, sqlite, sync } from './sqlite-files.js';
+import { FileWorker, NO_SAVE, saveIdOf, sqlite, sync } from './sqlite-files.js';
 import { Guards, isDeterministic } from './sqlite-guards.js';
 
 const SYNC_BYTES = 16 * 1024 * 1024;
@@ -149,11 +149,14 @@ export class SqliteMachine implements DiskMachine {
       throw new Error(`The transaction in ${this.#path} has ended. Restart the server.`);
   }
 
-  /** Only `save` commits a valid id. A start must refuse any other commit, or it would repeat commands. */
+  /**
+   * Marks the transaction as no save. A start must refuse any other commit, or it would repeat commands. The
+   * mark is in the header, which stays in memory. A page that `save` had to replace in the WAL would make
+   * its COMMIT compute the checksums of the whole WAL again, on the event loop.
+   */
   #begin(): void {
-    this.#db.exec(
-      'BEGIN; CREATE TABLE IF NOT EXISTS raft_save AS SELECT 0 AS id; UPDATE raft_save SET id = 0',
-    );
+    this.#db.exec(`BEGIN; PRAGMA application_id = ${NO_SAVE}`);
+    this.#db.exec('CREATE TABLE IF NOT EXISTS raft_save AS SELECT 0 AS id');
   }
 
   #connect(): number {

@@ -1,6 +1,6 @@
 /** Builders for store requests. Omitted fields have etcd's defaults. */
 
-import { type ByteString, EMPTY_KEY } from './byte-string.ts';
+import { type ByteString, EMPTY_KEY, keyAfter } from './byte-string.ts';
 import type {
   CallRequest,
   Comparison,
@@ -16,6 +16,11 @@ const nothing = new Uint8Array(0);
 
 export function onlyKey(key: ByteString): KeyRange {
   return { key, rangeEnd: EMPTY_KEY };
+}
+
+/** The part of a range that a scan reaches after `last`. */
+export function rangeAfter({ key, rangeEnd }: KeyRange, last: ByteString, reverse: boolean): KeyRange {
+  return reverse ? { key, rangeEnd: last } : { key: keyAfter(last), rangeEnd };
 }
 
 export function put(key: ByteString, value: Uint8Array): PutRequest {

@@ -75,6 +75,21 @@ export class OrderedKeys {
     return keys;
   }
 
+  /** Raises `start` so that `[start, end)` keeps only its last `count` keys. `count` is at least 1. */
+  startOfLast(start: ByteString, end: ByteString | undefined, count: number): ByteString {
+    let { block, offset } = this.#upTo(end);
+    for (offset -= count; offset < 0 && (this.#firsts[block] as ByteString) > start; )
+      offset += this.#blockAt(--block).length;
+    const key = offset < 0 ? start : defined(this.#blockAt(block)[offset]);
+    return key > start ? key : start;
+  }
+
+  /** Like `slice`, but with `reverse` it returns the last keys, in descending order. */
+  scan(start: ByteString, end: ByteString | undefined, limit: number, reverse: boolean): ByteString[] {
+    if (!reverse) return this.slice(start, end, limit);
+    return this.slice(this.startOfLast(start, end, limit), end).reverse();
+  }
+
   /**
    * Removes the keys in `[start, end)`. An undefined `end` is unbounded. The cost depends on the number of
    * blocks, not of keys.

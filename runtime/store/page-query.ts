@@ -3,11 +3,12 @@
  * query, and never enters the log.
  */
 import { defined } from '../base/assert.ts';
+import { onlyKey, rangeAfter } from './build-requests.ts';
 import { type ByteString, keyAfter } from './byte-string.ts';
 import type { KeyValueStore } from './key-value-store.ts';
-import { endOf } from './range-arrangement.ts';
+import { isDescending } from './range-arrangement.ts';
 import { encodeRequest } from './request-encoding.ts';
-import type { KvQuery, Operation, RangeRequest } from './requests.ts';
+import type { Comparison, KeyRange, KvQuery, Operation, RangeRequest, TxnRequest } from './requests.ts';
 
 const PAGE = 255;
 const HEAD_BYTES = 5;
@@ -15,7 +16,8 @@ export const DEFAULT_PAGE_BYTES = 1024 * 1024;
 
 /**
  * Each range with a `limit` ends after `maxBytes` of keys and values, but returns at least one pair. The
- * range must be sorted by key. In its result, `more` is exact and `count` is meaningless.
+ * range must be sorted by key; pass a descending one through `descendingPage`. In its result, `more` is exact
+ * and `count` is meaningless.
  */
 export function encodePage(query: KvQuery, maxBytes: number): Uint8Array {
   const encoded = encodeRequest(query);
@@ -24,6 +26,15 @@ export function encodePage(query: KvQuery, maxBytes: number): Uint8Array {
   new DataView(page.buffer).setUint32(1, maxBytes);
   page.set(encoded, HEAD_BYTES);
   return page;
+}
+
+/**
+ * Puts a descending range into the `failure` branch of a transaction that always fails. Release 0.5.0 cuts
+ * any other range at its upper end, and would return the wrong keys. This one it limits only by keys.
+ */
+export function descendingPage(request: RangeRequest, ...others: readonly RangeRequest[]): TxnRequest {
+  const never: Comparison = { ...onlyKey(request.key), target: 'version', result: 'less', value: 0 };
+  return { kind: 'txn', comparisons: [never], success: [], failure: [request, ...others] };
 }
 
 /** The encoded query and its limit; undefined if the bytes are not a page. */
@@ -39,37 +50,41 @@ export function withinBytes<Query extends KvQuery | Operation>(
   query: Query,
   maxBytes: number,
 ): Query {
+  const limited = (inner: Operation) => withinBytes(store, inner, maxBytes);
   if (query.kind === 'txn')
-    return { ...query, success: query.success.map((inner) => withinBytes(store, inner, maxBytes)) };
+    return { ...query, success: query.success.map(limited), failure: query.failure.map(limited) };
   const isLimited = query.kind === 'range' && query.limit > 0 && query.rangeEnd !== '';
   return isLimited ? { ...query, ...pageOf(store, query, maxBytes) } : query;
 }
 
 /**
- * Returns the `limit` and `rangeEnd` of one page. The range still includes the first pair of the next page,
+ * Returns the `limit` and the bounds of one page. The range still includes the first pair of the next page,
  * so that `more` is set, but no later ones, because counting them would visit every key.
  */
 function pageOf(store: KeyValueStore, request: RangeRequest, maxBytes: number): Partial<RangeRequest> {
   const revision = request.revision > 0 ? request.revision : store.readView.revision;
   let limit = 0;
   let bytes = 0;
-  for (const key of keysOf(store, request)) {
+  for (const key of keysOf(store, request, revision)) {
     const version = store.versionAt(key, revision);
     if (version === undefined) continue;
     bytes += key.length + version.length;
     const isFull = limit === request.limit || (limit > 0 && bytes > maxBytes);
-    if (isFull) return { limit, rangeEnd: keyAfter(key) };
+    if (isFull) return isDescending(request) ? { limit, key } : { limit, rangeEnd: keyAfter(key) };
     limit += 1;
   }
   return {};
 }
 
-/** Includes deleted keys that still have versions. */
-function* keysOf(store: KeyValueStore, { key, rangeEnd, limit }: RangeRequest): Generator<ByteString> {
-  for (let from = key; ; ) {
-    const keys = store.keysFrom(from, endOf(rangeEnd), limit + 1);
+/** In the order of the request. May include keys that did not exist at the revision. */
+function* keysOf(store: KeyValueStore, request: RangeRequest, revision: number): Generator<ByteString> {
+  const reverse = isDescending(request);
+  for (let rest: KeyRange = request; ; ) {
+    const keys = store.keysAt(revision, rest, request.limit + 1, reverse);
     yield* keys;
-    if (keys.length <= limit) return;
-    from = keyAfter(defined(keys.at(-1)));
+    const last = keys.at(-1);
+    // As the end of a range, '\0' would mean that it has none.
+    if (keys.length <= request.limit || last === '\0') return;
+    rest = rangeAfter(rest, defined(last), reverse);
   }
 }

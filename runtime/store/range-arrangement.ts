@@ -31,14 +31,19 @@ export function endOf(rangeEnd: ByteString): ByteString | undefined {
  * than the key sorts only the first `limit + 1` keys.
  */
 export function fetchLimit(request: RangeRequest): number {
-  const needsAll =
-    request.sortOrder !== 'none' ||
-    request.minModRevision !== 0 ||
-    request.maxModRevision !== 0 ||
-    request.minCreateRevision !== 0 ||
-    request.maxCreateRevision !== 0;
+  const needsAll = request.sortOrder !== 'none' || isFiltered(request);
   return needsAll || request.limit <= 0 ? Number.POSITIVE_INFINITY : request.limit + 1;
 }
+
+export const isFiltered = (request: RangeRequest): boolean =>
+  request.minModRevision !== 0 ||
+  request.maxModRevision !== 0 ||
+  request.minCreateRevision !== 0 ||
+  request.maxCreateRevision !== 0;
+
+/** Whether the pairs are wanted in the descending order of their keys. */
+export const isDescending = ({ sortTarget, sortOrder }: RangeRequest): boolean =>
+  sortTarget === 'key' && sortOrder === 'descend';
 
 /** Filters, sorts and limits the pairs, which must be in key order. */
 export function arrangeRange(request: RangeRequest, found: KeyValue[]): { kvs: KeyValue[]; more: boolean } {

@@ -130,7 +130,7 @@ function readRange(store: KeyValueStore, request: RangeRequest): KvResult {
 
   const count = store.count(request);
   if (request.countOnly) return { kind: 'range', revision, kvs: [], more: false, count };
-  const found = store.pairs(request, fetchLimit(request), needsValues(request));
+  const found = store.pairs(store.narrowed(request), fetchLimit(request), needsValues(request));
   return { kind: 'range', revision, count, ...arrangeRange(request, found) };
 }
 

@@ -52,7 +52,8 @@ export function isSmallQuery(store: KeyValueStore, query: LargeRequest, limits: 
   if (query.kind !== 'range') return isSmall(store, query, limits);
   if (query.revision > 0 && query.rangeEnd !== '' && store.hasSpilledValues)
     return isSmall(store, query, limits);
-  return keysOf(store, query, limits.keysAtOnce) <= limits.keysAtOnce;
+  const read = query.revision > 0 ? query : store.narrowed(query);
+  return keysOf(store, read, limits.keysAtOnce) <= limits.keysAtOnce;
 }
 
 /** The total size of the values in a range result, in bytes; 0 for other results. */

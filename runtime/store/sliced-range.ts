@@ -4,7 +4,7 @@ import { defined } from '../base/assert.ts';
 import { type ByteString, compareBytes, keyAfter } from './byte-string.ts';
 import type { KeyVersion } from './key-record.ts';
 import type { KeyValueStore, ReadableStore } from './key-value-store.ts';
-import { endOf, fetchLimit, isWithinBounds } from './range-arrangement.ts';
+import { fetchLimit, isWithinBounds } from './range-arrangement.ts';
 import type { KeyRange, RangeRequest, SortTarget } from './requests.ts';
 import { RESULT_TAG } from './result-encoding.ts';
 import type { ResultWriter } from './result-writer.ts';
@@ -42,9 +42,8 @@ export function* visitPairs(
   revision: number,
   visit: Visit,
 ): Steps {
-  const end = rangeEnd === '' ? keyAfter(first) : endOf(rangeEnd);
   for (let from = first; ; ) {
-    const keys = store.keysFrom(from, end, KEYS_AT_A_TIME);
+    const keys = store.keysAt(revision, { key: from, rangeEnd }, KEYS_AT_A_TIME);
     for (const key of keys) {
       if (meter.isSpent) yield;
       meter.countItems(1);
@@ -109,7 +108,8 @@ function* writeSorted(execution: SlicedExecution, { request, at, count }: RangeA
   const maxFetched = fetchLimit(request);
   const ranked = new RankedKeys(execution.store, request);
   let all = 0;
-  yield* visitPairs(execution, request, at, (key, version) => {
+  const visited = count === undefined ? request : execution.store.narrowed(request);
+  yield* visitPairs(execution, visited, at, (key, version) => {
     all += 1;
     if (all <= maxFetched && isWithinBounds(request, version)) ranked.add(key, version);
     return count === undefined || all < maxFetched;

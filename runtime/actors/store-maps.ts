@@ -145,18 +145,14 @@ export function page(keys: readonly string[], read: (key: string) => string | un
   return items;
 }
 
-/**
- * The first keys that start with `prefix` and follow `after`. The prefix is empty, or ends with `/` or NUL.
- */
+/** The first keys that start with `prefix` and follow `after`. */
 export function keysUnder(
   entries: ReadonlyStateMap<unknown>,
   prefix: string,
   after?: string,
   limit = PAGE_ITEMS,
 ): string[] {
-  const to = prefix.slice(0, -1) + (prefix.endsWith('/') ? '0' : '\u0001');
-  const from = after === undefined ? prefix : `${after}\0`;
-  return entries.keys({ from, limit, ...(prefix !== '' && { to }) });
+  return entries.keys({ prefix, after, limit });
 }
 
 export function putTask(state: State, key: string, task: Task, nowMs: number): void {

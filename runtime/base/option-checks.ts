@@ -52,6 +52,11 @@ const valueTypes = {
   flag: { description: 'true or false', accepts: (value: unknown) => typeof value === 'boolean' },
   function: { description: 'a function', accepts: (value: unknown) => typeof value === 'function' },
   functionOrObject: { description: 'a function or an object', accepts: objectOr('function') },
+  /** A lone surrogate has no UTF-8 form, and so no position among the keys. */
+  key: {
+    description: 'a string without a lone surrogate',
+    accepts: (value: unknown) => typeof value === 'string' && !/\p{Surrogate}/u.test(value),
+  },
   list: { description: 'a list', accepts: (value: unknown) => isObject(value) && Symbol.iterator in value },
   object: { description: 'an object', accepts: isObject },
   text: { description: 'a string', accepts: (value: unknown) => typeof value === 'string' },

@@ -2,8 +2,8 @@
 
 import { isWellFormedText, readUtf8, utf8Encoder, utf8Length } from '../../generated/messages/utf8.ts';
 import { formatValue } from '../base/format-value.ts';
-import { invalidArgument, type TypesOf, validateOptions } from '../base/option-checks.ts';
-import { type ByteString, byteString, bytesOf } from '../store/byte-string.ts';
+import { invalidArgument, type TypesOf } from '../base/option-checks.ts';
+import { type ByteString, byteString, bytesOf, keyAfter } from '../store/byte-string.ts';
 import type { KeyRange } from '../store/requests.ts';
 
 /** The maximum size of the name of a lock, map or table, and of a key, in bytes of UTF-8. */
@@ -90,29 +90,46 @@ export function keysWith(prefix: string): KeyRange {
   return { key: prefix as ByteString, rangeEnd: (prefix.slice(0, -1) + next) as ByteString };
 }
 
-/** A page of a map's entries. Keys are ordered by their UTF-8 bytes. */
+/** Selects the entries of a scan. Keys are ordered by their UTF-8 bytes, and must meet every condition. */
 export interface EntryRange {
-  /** The first key, inclusive. To continue after a key, append '\0' to it. */
+  /** Only the keys that start with this string. */
+  readonly prefix?: string | undefined;
+  /** The lower bound, inclusive, also with `reverse`. */
   readonly from?: string | undefined;
-  /** The end, exclusive. */
+  /** The upper bound, exclusive, also with `reverse`. */
   readonly to?: string | undefined;
+  /** Continues a scan after this key, which need not exist. With `reverse`, the keys below it follow. */
+  readonly after?: string | undefined;
+  /** Scans in descending order. */
+  readonly reverse?: boolean | undefined;
   /** The maximum number of entries; at least 1. */
   readonly limit?: number | undefined;
 }
 
-/** `signal` is for `SharedMap.entries`. */
-const entryRangeOptions: TypesOf<EntryRange & { signal: unknown }> = {
-  signal: 'unlisted',
-  from: 'text',
-  to: 'text',
+export const scanOptions: TypesOf<EntryRange> = {
+  prefix: 'key',
+  from: 'key',
+  to: 'key',
+  after: 'key',
+  reverse: 'flag',
   limit: { least: 1, most: Number.MAX_SAFE_INTEGER, whole: true },
 };
 
-/** The keys of a page of the map with this prefix. Throws InvalidOptionsError. */
-export function keyRangeOf(prefix: ByteString, entries: EntryRange): KeyRange & { readonly limit: number } {
-  validateOptions('entries', entries, entryRangeOptions);
-  const { from, to, limit = Number.POSITIVE_INFINITY } = entries;
-  const key = keyUnder(prefix, from ?? '');
-  const end = typeof to === 'string' ? keyUnder(prefix, to) : keysWith(prefix).rangeEnd;
-  return { key, rangeEnd: end < key ? key : end, limit };
+/** For the scans that a caller awaits. */
+export const abortableScanOptions: TypesOf<EntryRange & { signal: unknown }> = {
+  ...scanOptions,
+  signal: 'any',
+};
+
+/** The keys of a scan, among those that start with `base`. The caller has validated the options. */
+export function keyRangeOf(base: ByteString, { prefix, from, to, after, reverse }: EntryRange): KeyRange {
+  let { key, rangeEnd } = keysWith(keyUnder(base, prefix ?? ''));
+  if (from != null) key = higher(key, keyUnder(base, from));
+  if (to != null) rangeEnd = lower(rangeEnd, keyUnder(base, to));
+  if (after != null && reverse) rangeEnd = lower(rangeEnd, keyUnder(base, after));
+  else if (after != null) key = higher(key, keyAfter(keyUnder(base, after)));
+  return { key, rangeEnd: higher(key, rangeEnd) };
 }
+
+const lower = (one: ByteString, other: ByteString) => (one < other ? one : other);
+const higher = (one: ByteString, other: ByteString) => (one < other ? other : one);

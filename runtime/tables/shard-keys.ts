@@ -4,8 +4,8 @@
  */
 
 import { crc32 } from '../base/checksum.ts';
-import { bytesOfText, keyOfText, textOfKey } from '../member/store-keys.ts';
-import type { ByteString } from '../store/byte-string.ts';
+import { bytesOfText, keyOfText, keyUnder, textOfKey } from '../member/store-keys.ts';
+import { type ByteString, EMPTY_KEY } from '../store/byte-string.ts';
 import type { NewShard, ShardRecord, TableRecord } from './table-record.ts';
 
 type Sharding = Pick<TableRecord, 'splitBy' | 'keepTogether'>;
@@ -22,10 +22,14 @@ export function keyPrefix({ keepTogether }: Sharding, key: string): string {
 }
 
 export function shardKeyOf(table: Sharding, key: string): ByteString {
-  if (table.splitBy === 'range') return keyOfText(key);
+  return keyUnder(slotOf(table, key), key);
+}
+
+/** The bytes that precede the key in its shard key. */
+export function slotOf(table: Sharding, key: string): ByteString {
+  if (table.splitBy === 'range') return EMPTY_KEY;
   const prefix = bytesOfText(keyPrefix(table, key));
-  const slot = crc32(prefix, 0, prefix.length) % SLOTS;
-  return (encodeSlot(slot) + keyOfText(key)) as ByteString;
+  return encodeSlot(crc32(prefix, 0, prefix.length) % SLOTS) as ByteString;
 }
 
 export function keyAt({ splitBy }: Sharding, shardKey: ByteString): string {

@@ -5,9 +5,8 @@ import { invalidArgument, validateNumber, validateOptions } from '../../base/opt
 import { isMap, kindOf } from '../../base/value-kinds.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { versionRange } from '../../raft/option-ranges.ts';
-import type { ByteString } from '../../store/byte-string.ts';
-import type { KeyRange } from '../../store/requests.ts';
 import { keyUnder, statePrefix, textUnder } from '../store-keys.ts';
+import { ChangedState, EMPTY_STATE } from './changed-state.ts';
 import {
   type CallContext,
   type Handler,
@@ -197,20 +196,11 @@ function callDirectly(
     );
   }
 
-  const stored = new Map<ByteString, Uint8Array>();
+  const stored = new ChangedState(EMPTY_STATE);
   for (const { name, entries, prefix } of maps)
     for (const [key, value] of entries)
       stored.set(keyUnder(prefix, key), encodePlain(value, `A value of ${name}`));
-  const keysIn = ({ key: start, rangeEnd }: KeyRange) =>
-    [...stored.keys()].filter((key) => key >= start && key < rangeEnd).sort();
-  const draft = new StateDraft(
-    {
-      get: (key) => stored.get(key),
-      keys: (range, limit) => keysIn(range).slice(0, limit),
-      count: (range) => keysIn(range).length,
-    },
-    handler.kind === 'command' ? 'write' : 'read',
-  );
+  const draft = new StateDraft(stored, handler.kind === 'command' ? 'write' : 'read');
   const result = runHandler(handler, draft, valid, { nowMs, version });
 
   for (const { entries, prefix } of maps)

@@ -1,8 +1,9 @@
 /** The state that a command or query sees. Changes stay in the draft until the command has returned. */
 
+import { validateOptions } from '../../base/option-checks.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import type { KeyRange } from '../../store/requests.ts';
-import { checkName, type EntryRange, keyRangeOf, keysWith, keyUnder, textUnder } from '../store-keys.ts';
+import { checkName, type EntryRange, keyRangeOf, keyUnder, scanOptions, textUnder } from '../store-keys.ts';
+import { ChangedState, type StoredState } from './changed-state.ts';
 import { decodePlain, deepFreeze, encodePlain } from './plain-json.ts';
 import { ReadValues } from './read-values.ts';
 
@@ -26,54 +27,8 @@ export interface StateMap<Value> extends ReadonlyStateMap<Value> {
   delete(key: string): boolean;
 }
 
-/** The state before the command. */
-export interface StoredState {
-  get(key: ByteString): Uint8Array | undefined;
-  /** The first `limit` keys of the range, in order. */
-  keys(range: KeyRange, limit: number): readonly ByteString[];
-  count(range: KeyRange): number;
-}
-
-/** A state, with changes that have not been written to it. */
-export class ChangedState implements StoredState {
-  /** The new value of each changed key; undefined for a deletion. */
-  readonly changes: Map<ByteString, Uint8Array | undefined>;
-  readonly stored: StoredState;
-
-  constructor(stored: StoredState, changes: ChangedState['changes']) {
-    this.stored = stored;
-    this.changes = changes;
-  }
-
-  get sortedChanges(): [ByteString, Uint8Array | undefined][] {
-    return [...this.changes].sort(([one], [other]) => (one < other ? -1 : 1));
-  }
-
-  get(key: ByteString): Uint8Array | undefined {
-    return this.changes.has(key) ? this.changes.get(key) : this.stored.get(key);
-  }
-
-  keys(range: KeyRange, limit: number): readonly ByteString[] {
-    const { stored, changes } = this;
-    const changed = this.#changedIn(range);
-    // Each change can hide one stored key, so read that many more.
-    const kept = stored.keys(range, limit + changed.length).filter((key) => !changes.has(key));
-    const written = changed.filter((key) => changes.get(key) !== undefined);
-    return [...kept, ...written].sort().slice(0, limit);
-  }
-
-  count(range: KeyRange): number {
-    const { stored, changes } = this;
-    let count = stored.count(range);
-    for (const key of this.#changedIn(range))
-      count += Number(changes.get(key) !== undefined) - Number(stored.get(key) !== undefined);
-    return count;
-  }
-
-  #changedIn({ key: start, rangeEnd }: KeyRange): readonly ByteString[] {
-    return [...this.changes.keys()].filter((key) => key >= start && key < rangeEnd);
-  }
-}
+/** A logged call is replayed with the checks that it has passed when it was first run. */
+const loggedScanOptions = { ...scanOptions, from: 'text', to: 'text', signal: 'unlisted' } as const;
 
 export class StateDraft extends ChangedState {
   access: 'write' | 'read' | 'ended';
@@ -85,18 +40,9 @@ export class StateDraft extends ChangedState {
   readonly readValues: ReadValues | null;
 
   constructor(stored: StoredState, access: 'write' | 'read', isLogged = false) {
-    super(stored, new Map());
+    super(stored);
     this.access = access;
     this.readValues = isLogged ? null : new ReadValues(access);
-  }
-
-  /** By how many bytes the changes would grow the keys and values. Negative if they would shrink. */
-  get growthBytes(): number {
-    const sizeOf = (key: ByteString, value: Uint8Array | undefined) =>
-      value ? key.length + value.length : 0;
-    let bytes = 0;
-    for (const [key, value] of this.changes) bytes += sizeOf(key, value) - sizeOf(key, this.stored.get(key));
-    return bytes;
   }
 }
 
@@ -112,7 +58,7 @@ export class DraftMap implements StateMap<unknown> {
   }
 
   get size(): number {
-    return this.#open().count(keysWith(this.#prefix));
+    return this.#open().count(this.#prefix);
   }
 
   get(key: string): unknown {
@@ -159,17 +105,18 @@ export class DraftMap implements StateMap<unknown> {
 
   #change(key: string, value: unknown): void {
     const bytes = value === undefined ? undefined : encodePlain(value, `The value for ${this.#name}`);
-    const { access, changes, readValues } = this.#open();
+    const { access, readValues } = this.#open();
     if (access === 'read') throw new TypeError(`Cannot change ${this.#name} in a query. Use a command.`);
     const storedKey = this.#keyOf(key);
     readValues?.set(this.#name, storedKey, value);
-    changes.set(storedKey, bytes);
+    this.#draft.set(storedKey, bytes);
   }
 
   #keysIn(entries: EntryRange = {}): readonly ByteString[] {
     const draft = this.#open();
-    const { limit, ...range } = keyRangeOf(this.#prefix, entries);
-    return draft.keys(range, limit);
+    validateOptions('entries', entries, draft.readValues === null ? loggedScanOptions : scanOptions);
+    const { limit = Number.POSITIVE_INFINITY, reverse } = entries;
+    return draft.keys(keyRangeOf(this.#prefix, entries), limit, reverse === true);
   }
 
   #bytesAt(key: ByteString): Uint8Array | undefined {

@@ -74,7 +74,9 @@ function continuesScan(kind: 'command' | 'query', bytes: Uint8Array): boolean {
   if (kind === 'command') return command !== undefined && isHoldUpkeep(command);
   const page = splitPage(withoutMark(bytes));
   const query = page && decodeQuery(page.query);
-  return query?.kind === 'range' && query.revision > 0;
+  // See `descendingPage`.
+  const rows = query?.kind === 'txn' && query.success.length === 0 ? query.failure[0] : query;
+  return rows?.kind === 'range' && rows.revision > 0;
 }
 
 /**

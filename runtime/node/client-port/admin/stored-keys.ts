@@ -64,14 +64,13 @@ export async function sendEntries(
   const isOrdered = !(collection instanceof Table) || collection.access.record().splitBy === 'range';
   const entries =
     collection instanceof Table
-      ? collection.entries(isOrdered ? { from: prefix } : {})
+      ? collection.entries(isOrdered ? { prefix } : {})
       : pagesOf(collection, prefix);
   let count = 0;
   for await (const entry of entries) {
-    if (!entry.key.startsWith(prefix)) {
-      if (isOrdered) break;
-    } else if (count++ === limit) return { hasMore: true };
-    else await send(entry);
+    if (!entry.key.startsWith(prefix)) continue;
+    if (count++ === limit) return { hasMore: true };
+    await send(entry);
   }
   return { hasMore: false };
 }
@@ -89,12 +88,12 @@ async function openCollection(member: RaftNode | RaftHost, { kind, name }: Entri
     : new SharedMap((await nodeOf(member)).sharedStore, name, prefixOf(STORED_AS[kind], name));
 }
 
-async function* pagesOf(map: SharedMap<unknown>, start: string): AsyncGenerator<Entry> {
-  for (let from = start; ; ) {
-    const page = await map.entries({ from, limit: ENTRIES_PER_PAGE });
+async function* pagesOf(map: SharedMap<unknown>, prefix: string): AsyncGenerator<Entry> {
+  for (let after: string | undefined; ; ) {
+    const page = await map.entries({ prefix, after, limit: ENTRIES_PER_PAGE });
     for (const [key, value] of page) {
       yield { key, value };
-      from = `${key}\0`;
+      after = key;
     }
     if (page.size < ENTRIES_PER_PAGE) return;
   }

@@ -108,6 +108,15 @@ export function requireOptions(call: string, given: object, names: readonly stri
     throw invalidArgument(`Cannot call ${call} without ${missing.join(', ')}. Write it as ${example}.`);
 }
 
+/** Throws InvalidOptionsError. `extra` are the arguments after the last one that the call takes. */
+export function refuseExtraArguments(call: string, extra: readonly unknown[]): void {
+  const given = extra.find((argument) => argument !== undefined);
+  if (given === undefined) return;
+  throw invalidArgument(
+    `Cannot pass ${describe(given)} to ${call}: it takes no such argument. Leave it out.`,
+  );
+}
+
 /** Copies options into plain objects for another thread, including inherited ones and getters. */
 export function copyOptions<Options extends object>(given: Options, types: TypesOf<Options>): Options {
   const names = Object.keys(types) as (keyof Options & string)[];
@@ -223,7 +232,7 @@ function adviceFor(
 function similarName(given: string, known: readonly string[]): string | undefined {
   const hasWord = (name: string) => name.split(/(?=[A-Z])/).some((word) => equalsIgnoringCase(word, given));
   const closest = closestName(given, known) ?? '';
-  if (equalsIgnoringCase(closest, given)) return closest;
+  if (equalsIgnoringCase(closest, given) || equalsIgnoringCase(closest, `${given}s`)) return closest;
   // Almost any two short names are within an edit distance of 2.
   const isLikely =
     given.length > MAX_SHORT_LENGTH || equalsIgnoringCase(closest.slice(0, 1), given.slice(0, 1));

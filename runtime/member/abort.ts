@@ -1,7 +1,7 @@
 /** Lets an AbortSignal end a call of a map, typed machine, lock or table, on any kind of process. */
 
 import { type Outcome, RaftError } from '../base/errors.ts';
-import { invalidArgument, validateOptions } from '../base/option-checks.ts';
+import { invalidArgument, refuseExtraArguments, validateOptions } from '../base/option-checks.ts';
 import { validateSignal } from '../raft/leadership/job-arguments.ts';
 
 export interface CallOptions {
@@ -105,11 +105,17 @@ export function sendFor<Result>(
 
 /** Throws InvalidOptionsError. Ignores the index that `keys.map(method)` passes in the place of options. */
 export function signalIn(call: string, options: CallOptions | undefined): AbortSignal | undefined {
-  if (typeof options !== 'object' || options === null) return undefined;
-  if ('aborted' in options) throw invalidArgument(`Cannot run ${call} with a bare signal. Pass { signal }.`);
+  if (options == null || typeof options === 'number') return undefined;
+  if ('aborted' in Object(options))
+    throw invalidArgument(`Cannot run ${call} with a bare signal. Pass { signal }.`);
   validateOptions<CallOptions>(call, options, { signal: 'any' });
   validateSignal(call, options.signal);
   return options.signal ?? undefined;
+}
+
+/** For a call that is no callback of an array. There a number is no index, and may be meant as a TTL. */
+export function refuseNumber(call: string, options: unknown): void {
+  if (typeof options === 'number') refuseExtraArguments(call, [options]);
 }
 
 /** Settles like `run`, unless the signal is aborted first. Without a signal, `run` gets no Abort. */

@@ -1,7 +1,12 @@
 /** Defines a state machine by typed commands and queries. See docs/library/machines.md. */
 
 import { formatValue } from '../../base/format-value.ts';
-import { invalidArgument, validateNumber, validateOptions } from '../../base/option-checks.ts';
+import {
+  invalidArgument,
+  refuseExtraArguments,
+  validateNumber,
+  validateOptions,
+} from '../../base/option-checks.ts';
 import { isMap, kindOf } from '../../base/value-kinds.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { versionRange } from '../../raft/option-ranges.ts';
@@ -66,7 +71,8 @@ type Nothing = Record<never, never>;
 type UncheckedOptions = MachineOptions<string, StateDeclaration, Schemas, Functions<never>, Functions<never>>;
 
 /** Declares a map of a machine's state, with strings as keys and JSON as values. */
-export function map<Value>(): Map<string, Json<Value>> {
+export function map<Value>(...extra: never[]): Map<string, Json<Value>> {
+  refuseExtraArguments('map', extra);
   return new Map();
 }
 
@@ -181,8 +187,10 @@ function callDirectly(
   handler: Handler,
   state: StateDeclaration,
   argument: unknown,
-  { nowMs = 0, version = handler.since }: Partial<CallContext> = {},
+  context: Partial<CallContext> = {},
 ): unknown {
+  validateOptions<CallContext>(handler.fullName, context, { nowMs: 'any', version: 'any' });
+  const { nowMs = 0, version = handler.since } = context;
   const maps = handler.maps.map((name) => {
     const entries = state?.[name];
     if (isMap(entries)) return { name, entries, prefix: statePrefix(handler.machine, name) };

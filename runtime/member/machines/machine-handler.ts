@@ -51,6 +51,8 @@ const MAX_WRITTEN_BYTES = 16 * 1024 * 1024;
 /** Sessions keep refusals in memory, so their size must not depend on the argument. */
 const MAX_REASON_LENGTH = 1000;
 const MAX_ISSUES = 20;
+const MAX_FIELDS = 64;
+const MAX_FIELD_BYTES = 4096;
 
 /** Returns the encoded result. Throws CommandRefusedError; the draft must then be discarded. */
 export function runHandler(
@@ -63,7 +65,7 @@ export function runHandler(
   const state = maps.map((name) => [name, new DraftMap(draft, name, statePrefix(machine, name))]);
   try {
     if (since > context.version)
-      throw new Error(`It needs machineVersion ${since}, and the cluster uses ${context.version}.`);
+      throw new InvalidCall(`It needs machineVersion ${since}, and the cluster uses ${context.version}.`);
     const returned = run(Object.fromEntries(state), decodePlain(argument), context);
     if (isPromise(returned)) {
       ignoreRejection(returned);
@@ -77,7 +79,7 @@ export function runHandler(
     checkSize('The changes have', writtenBytes, MAX_WRITTEN_BYTES);
     return result;
   } catch (cause) {
-    throw refusalFor(fullName, cause);
+    throw refusalFor(fullName, cause, 'refused');
   } finally {
     draft.access = 'ended';
   }
@@ -90,13 +92,13 @@ export function runHandler(
 export function validArgument(handler: Handler, argument: Uint8Array): Uint8Array | Promise<Uint8Array> {
   const { fullName, schema } = handler;
   const refuse = (cause: unknown): never => {
-    throw refusalFor(fullName, cause);
+    throw refusalFor(fullName, cause, 'invalid');
   };
   const encodeOutput = (validation: Validation<unknown>) => {
     if (validation.issues === undefined) return encodePlain(validation.value, 'The argument');
     const issues = validation.issues.slice(0, MAX_ISSUES).map(plainIssue);
     const list = issues.map(({ path, message }) => `${['argument', ...path].join('.')}: ${message}`);
-    throw new InvalidArgument(list.join('; '), issues);
+    throw new InvalidCall(list.join('; '), issues);
   };
   try {
     const value = decodePlain(argument);
@@ -111,10 +113,10 @@ export function isPromise(value: unknown): value is Promise<unknown> {
   return typeof Object(value).then === 'function';
 }
 
-class InvalidArgument extends Error {
-  readonly issues: readonly ArgumentIssue[];
+class InvalidCall extends Error {
+  readonly issues: readonly ArgumentIssue[] | undefined;
 
-  constructor(message: string, issues: readonly ArgumentIssue[]) {
+  constructor(message: string, issues?: readonly ArgumentIssue[]) {
     super(message);
     this.issues = issues;
   }
@@ -130,12 +132,13 @@ function plainIssue({ message, path = [] }: SchemaIssue): ArgumentIssue {
 
 const shortened = (text: unknown) => String(text).slice(0, MAX_REASON_LENGTH);
 
-function refusalFor(fullName: string, cause: unknown): CommandRefusedError {
-  return new CommandRefusedError(fullName, detailsOf(cause), cause);
+/** `kind` is what an error counts as if it was thrown on purpose. */
+function refusalFor(fullName: string, cause: unknown, kind: 'invalid' | 'refused'): CommandRefusedError {
+  return new CommandRefusedError(fullName, detailsOf(cause, kind), cause);
 }
 
 /** Never throws, even if a getter of the thrown value does: that would stop the server. */
-function detailsOf(thrown: unknown): RefusalDetails {
+function detailsOf(thrown: unknown, kind: 'invalid' | 'refused'): RefusalDetails {
   try {
     const { code }: { readonly code?: unknown } = Object(thrown);
     const text = isError(thrown)
@@ -143,24 +146,47 @@ function detailsOf(thrown: unknown): RefusalDetails {
       : typeof thrown === 'string'
         ? thrown
         : formatThrown(thrown);
-    return {
-      reason: shortened(text),
-      code: typeof code === 'string' ? shortened(code) : undefined,
-      issues: thrown instanceof InvalidArgument ? thrown.issues : undefined,
-    };
+    const details = { reason: shortened(text), code: typeof code === 'string' ? shortened(code) : undefined };
+    if (thrown instanceof InvalidCall) return { ...details, kind: 'invalid', issues: thrown.issues };
+    return isBug(thrown) ? { ...details, kind: 'bug' } : { ...details, kind, fields: fieldsOf(thrown) };
   } catch {
     // A getter or a proxy of the application has thrown.
-    return { reason: 'It has thrown a value that cannot be read.' };
+    return { kind: 'bug', reason: 'It has thrown a value that cannot be read.' };
   }
+}
+
+/** Copies the own properties that are JSON and fit. The stack must not reach the log or the caller. */
+function fieldsOf(thrown: unknown): RefusalDetails['fields'] {
+  const names = typeof thrown === 'object' && thrown !== null ? Object.keys(thrown) : [];
+  const fields: [string, unknown][] = [];
+  let bytes = 0;
+  for (const name of names.slice(0, MAX_FIELDS)) {
+    if (name === 'stack' || name === 'message') continue;
+    try {
+      const value = decodePlain(encodePlain(Reflect.get(Object(thrown), name), name));
+      // As deep as in the refusal, whose encoding must not fail.
+      const { length } = encodePlain([{ [name]: value }], name);
+      if (value === undefined || bytes + length > MAX_FIELD_BYTES) continue;
+      bytes += length;
+      fields.push([name, value]);
+    } catch {
+      // It is not JSON, or its getter has thrown.
+    }
+  }
+  return fields.length > 0 ? Object.fromEntries(fields) : undefined;
 }
 
 /** The errors that the language and `node:assert` throw. Any other class counts as a deliberate refusal. */
 const BUG_CLASSES = /^(Type|Reference|Range|Syntax|URI|Assertion)Error$/;
 
+/** The maps of the state throw InvalidOptionsError for a wrong key, option or argument. */
+const isBug = (thrown: unknown): thrown is Error =>
+  isError(thrown) && (BUG_CLASSES.test(thrown.constructor.name) || thrown.name === 'InvalidOptionsError');
+
 /** The frames of the stack, if the thrown value indicates a bug. Never throws, like `detailsOf`. */
 export function stackOfBug(thrown: unknown): string | undefined {
   try {
-    if (!isError(thrown) || !BUG_CLASSES.test(thrown.constructor.name)) return undefined;
+    if (!isBug(thrown)) return undefined;
     // The message may quote stored text that looks like a frame.
     const frames = thrown.stack?.replace(thrown.message, '').match(/^ +at .*/gm) ?? [];
     return visibleLines(frames.join('\n'));

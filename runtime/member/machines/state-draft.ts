@@ -1,6 +1,6 @@
 /** The state that a command or query sees. Changes stay in the draft until the command has returned. */
 
-import { validateOptions } from '../../base/option-checks.ts';
+import { refuseExtraArguments, validateOptions } from '../../base/option-checks.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { checkName, type EntryRange, keyRangeOf, keyUnder, scanOptions, textUnder } from '../store-keys.ts';
 import { ChangedState, type StoredState } from './changed-state.ts';
@@ -46,6 +46,7 @@ export class StateDraft extends ChangedState {
   }
 }
 
+/** A method gets `list` if it is a callback, as in `keys.forEach(jobs.delete, jobs)`. */
 export class DraftMap implements StateMap<unknown> {
   readonly #draft: StateDraft;
   readonly #name: string;
@@ -61,21 +62,25 @@ export class DraftMap implements StateMap<unknown> {
     return this.#open().count(this.#prefix);
   }
 
-  get(key: string): unknown {
+  get(key: string, extra?: unknown, list?: unknown): unknown {
+    if (!Array.isArray(list)) this.#refuse('get', extra);
     return this.#valueAt(this.#keyOf(key));
   }
 
-  has(key: string): boolean {
+  has(key: string, extra?: unknown, list?: unknown): boolean {
+    if (!Array.isArray(list)) this.#refuse('has', extra);
     return this.#bytesAt(this.#keyOf(key)) !== undefined;
   }
 
-  set(key: string, value: unknown): void {
+  set(key: string, value: unknown, extra?: unknown): void {
+    this.#refuse('set', extra);
     if (value === undefined)
       throw new TypeError(`Cannot store undefined in ${this.#name}. Call delete() to remove a key.`);
     this.#change(key, value);
   }
 
-  delete(key: string): boolean {
+  delete(key: string, extra?: unknown, list?: unknown): boolean {
+    if (!Array.isArray(list)) this.#refuse('delete', extra);
     const existed = this.has(key);
     this.#change(key, undefined);
     return existed;
@@ -101,6 +106,12 @@ export class DraftMap implements StateMap<unknown> {
   #open(): StateDraft {
     if (this.#draft.access !== 'ended') return this.#draft;
     throw new TypeError(`Cannot use ${this.#name} after the command or query has returned.`);
+  }
+
+  /** A logged call has ignored such an argument, and so must its replay. */
+  #refuse(method: string, extra: unknown): void {
+    if (extra !== undefined && this.#draft.readValues !== null)
+      refuseExtraArguments(`${this.#name}.${method}`, [extra]);
   }
 
   #change(key: string, value: unknown): void {

@@ -127,6 +127,8 @@ export class MixedMembers {
     }
     for (const table of tables)
       expect((await whenPossible(() => all(table.entries()))).map(({ key }) => key)).toEqual(keys);
+    for (const [at, user] of users.entries())
+      if (user.library === libraries.current) await expectScans(user, tables[at], keys);
     // No refusal of a peer, such as `wrongVersion`, persists.
     for (const peers of this.#reachable.values())
       await expect.poll(() => peers.size).toBe(this.#members.size - 1);
@@ -163,6 +165,15 @@ export class MixedMembers {
 }
 
 const mapOf = ({ library, target }: User) => library.openMap<number>(target, 'rolled');
+
+/** The release cuts a descending page at the wrong end, and cannot tell a client the maps of a machine. */
+async function expectScans(user: User, table: client.TableData<number> | undefined, keys: readonly string[]) {
+  const last = { prefix: '~', reverse: true, limit: 1 };
+  const { state } = user.library.openMachine<ReturnType<typeof shopOf>>(user.target, 'shop');
+  expect(await whenPossible(() => state.stock.get('missing'))).toBeUndefined();
+  expect([...(await whenPossible(() => mapOf(user).entries(last))).keys()]).toEqual(keys.slice(-1));
+  if (table) expect(await whenPossible(() => all(table.entries(last)))).toMatchObject([{ key: keys.at(-1) }]);
+}
 
 const tableOf = ({ library, target }: User): Promise<client.TableData<number>> =>
   whenPossible(() =>

@@ -57,6 +57,10 @@ it.each<readonly [string, unknown, string]>([
   expect(messageFor(options)).toContain(text);
 });
 
+it('suggests the plural of a name before an option that contains it', async () => {
+  await expect(openNode({ machine: [] } as never)).rejects.toThrow('Did you mean machines?');
+});
+
 it.each<readonly [unknown, string]>([
   [
     { isReadOnly: 'true' },

@@ -49,6 +49,8 @@ export function describeData(deployment: () => Deployment): void {
       expect(await other.get('b')).toStrictEqual({ at: '1970-01-01T00:00:00.000Z' });
       expect([...(await map.entries()).keys()]).toEqual(['a', 'b', 'é']);
       expect([...(await map.entries({ from: 'b', limit: 1 })).keys()]).toEqual(['b']);
+      expect([...(await map.entries({ reverse: true, after: 'é', limit: 1 })).keys()]).toEqual(['b']);
+      expect([...(await map.entries({ prefix: 'é' })).keys()]).toEqual(['é']);
     });
 
     it('changes a value only if it is the expected one', async () => {
@@ -157,32 +159,56 @@ export function describeData(deployment: () => Deployment): void {
         endOf(() => commands.restock({ sku: 'plum', count: -1 })),
         endOf(() => commands['restok' as 'discard']('plum')),
         endOf(() => queries['availabel' as 'available']('plum')),
+        endOf(() => queries.available(1 as never)),
       ]);
 
       for (const error of errors) expect(error).toBeInstanceOf(CommandRefusedError);
       expect(errors).toMatchObject([
-        { outcome: 'refused', reason: 'sold out', code: 'SOLD_OUT' },
-        { outcome: 'refused', issues: [{ path: ['count'] }] },
-        { outcome: 'refused', reason: expect.stringContaining('inventory.restock?') },
-        { outcome: 'refused', reason: expect.stringContaining('inventory.available?') },
+        { outcome: 'refused', kind: 'refused', reason: 'sold out', code: 'SOLD_OUT', fields: { left: -1 } },
+        { outcome: 'refused', kind: 'invalid', issues: [{ path: ['count'] }] },
+        { outcome: 'refused', kind: 'invalid', reason: expect.stringContaining('inventory.restock?') },
+        { outcome: 'refused', kind: 'invalid', reason: expect.stringContaining('inventory.available?') },
+        { outcome: 'refused', kind: 'bug', fields: {} },
       ]);
       expect(await queries.holdCount()).toBe(0);
       await expect(commands.discard(new Date() as never)).rejects.toMatchObject(invalid);
     });
 
-    it('has no misspelled map, if the process has the definition', async () => {
-      const { process, accessPath } = deployment();
-      const read = (machine: typeof inventory | 'inventory') =>
-        endOf(() => openMachine<typeof inventory>(process, machine).state['stok' as 'stock'].get('pear'));
+    it('has no misspelled map, and no state under a misspelled name', async () => {
+      const { process } = deployment();
+      const stateOf = (name: string) => openMachine<typeof inventory>(process, name as 'inventory').state;
+      const misspelled = [
+        open().state['stok' as 'stock'],
+        stateOf('inventory')['stok' as 'stock'],
+        stateOf('inventroy').stock,
+      ];
 
-      expect(await read(inventory)).toMatchObject(invalid);
-      expect(await read('inventory')).toEqual(
-        accessPath === 'client' || accessPath === 'thread' ? undefined : expect.objectContaining(invalid),
-      );
+      for (const map of misspelled) {
+        const reads = [() => map.get('pear'), () => map.entries(), async () => await map.watch().next()];
+        await expectAll(reads.map(endOf), invalid);
+      }
+      expect(await stateOf('inventory').stock.get('missing')).toBeUndefined();
     });
   });
 
   describe('every call', () => {
+    it.each([[{ ttlMs: 1 }], ['text'], [true]])('refuses %j in the place of its options', async (options) => {
+      await expectAll(callsOf(deployment().process, options as never).all.map(endOf), invalid);
+    });
+
+    it('refuses a number after a value or an argument, which is no index of a callback', async () => {
+      const [map] = mapsOf<number>('extra');
+      const { commands } = openMachine(deployment().process, inventory);
+      const calls = [
+        () => map.set('a', 1, 60 as never),
+        () => map.compareAndSet('a', 1, 2, 60 as never),
+        () => map.update('a', () => 1, 60 as never),
+        () => commands.discard('a', 60 as never),
+      ];
+
+      await expectAll(calls.map(endOf), invalid);
+    });
+
     it('is refused if its signal is already aborted', async () => {
       const { all } = callsOf(deployment().process, { signal: AbortSignal.abort('why') });
 

@@ -17,6 +17,11 @@ const bank = defineMachine({
   state: {},
   commands: {
     pay: (_state, field: string) => faultyHelper(undefined, field),
+    decline() {
+      const deep = JSON.parse(`${'['.repeat(99)}${']'.repeat(99)}`);
+      const leftOut = { large: 'x'.repeat(4096), at: new Date(), deep, missing: undefined };
+      throw Object.assign(new Error('declined'), { code: 402, ...leftOut, card: { last: ['4242'] } });
+    },
     refuse(_state, hasClass: boolean) {
       throw hasClass ? new SoldOut('sold out') : new Error('sold out');
     },
@@ -42,7 +47,12 @@ it('reports the stack of a bug in a command or query, and keeps it out of the lo
     { kind: 'machineBug', detail: expect.stringContaining('query bank.balance has thrown TypeError'), stack },
   ]);
   // A follower's error is made from the entry.
-  expect(error).toMatchObject({ name: 'CommandRefusedError', code: undefined, issues: undefined });
+  expect(error).toMatchObject({
+    name: 'CommandRefusedError',
+    kind: 'bug',
+    code: undefined,
+    issues: undefined,
+  });
   expect(error).toHaveProperty('reason', "Cannot read properties of undefined (reading 'cents')");
 });
 
@@ -61,9 +71,18 @@ it('does not report a deliberate refusal', async () => {
   const { cluster, failure, commands } = await openBank();
 
   for (const hasClass of [false, true])
-    expect(await failure(commands.refuse(hasClass))).toHaveProperty('reason', 'sold out');
+    expect(await failure(commands.refuse(hasClass))).toMatchObject({ kind: 'refused', reason: 'sold out' });
 
   expect(cluster.problems).toEqual([]);
+});
+
+it('gives the caller those fields of a deliberate refusal that are JSON and fit', async () => {
+  const { failure, commands } = await openBank();
+
+  const error = await failure(commands.decline());
+
+  expect(error).toMatchObject({ kind: 'refused', code: undefined });
+  expect(error).toHaveProperty('fields', { code: 402, card: { last: ['4242'] } });
 });
 
 it('prints the stack by default, without frames or escape sequences from stored text', async () => {

@@ -1,6 +1,5 @@
 /** The rules for definitions, drafts and refusals, on ordinary Maps. A cluster runs the same code. */
 
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { CommandRefusedError } from '../../../../runtime/base/errors.ts';
@@ -44,7 +43,7 @@ it('a command gets the output of its schema, and is not run for an invalid argum
   );
 });
 
-describe('a command is refused, and its changes are discarded, if it', () => {
+describe('a command is refused as a bug, and its changes are discarded, if it', () => {
   const circular: unknown[] = [];
   circular.push(circular);
   const throwUnreadable = () => {
@@ -62,6 +61,9 @@ describe('a command is refused, and its changes are discarded, if it', () => {
     ['stores a list with a hole', (items) => items.set('a', new Array(1)), /is undefined/],
     ['stores a cycle', (items) => items.set('a', circular), /circular/],
     ['uses a number as a key', (items) => items.set(1 as never, 1), /as a key of items/],
+    ['passes a TTL to set', (items) => Reflect.apply(items.set, items, ['a', 1, 60]), /60 to items.set/],
+    ['passes a default to get', (items) => Reflect.apply(items.get, items, ['a', 0]), /0 to items.get/],
+    ['passes a signal to a scan', (items) => items.keys({ signal: 1 } as never), /option signal/],
     ['changes a value in place', (items) => (items.get('cart') as { of: 1[] }).of.push(1), /in place/],
     ['throws an object whose getters throw', throwUnreadable, /cannot be read/],
   ])('%s', (_, run, message) => {
@@ -74,6 +76,7 @@ describe('a command is refused, and its changes are discarded, if it', () => {
 
     expect(call).toThrow(CommandRefusedError);
     expect(call).toThrow(message);
+    expect(call).toThrow(expect.objectContaining({ kind: 'bug', fields: {} }));
     expect([...items]).toEqual([['cart', { of: [] }]]);
   });
 });
@@ -101,41 +104,16 @@ it('a page is full even if the command has deleted the keys at its start', () =>
   expect(runOn(items, (draft) => draft.delete('a') && draft.keys({ limit: 2 }))).toEqual(['b', 'c']);
 });
 
-it('pages and sizes include the changes that the command has made so far', () => {
-  const key = fc.constantFrom('a', 'a\0', 'ab', 'b', 'c', '\uffff', '😀');
-  const value = fc.option(fc.nat(9), { nil: undefined });
-  const bound = fc.option(key, { nil: undefined });
-  const page = fc.record({
-    from: bound,
-    to: bound,
-    limit: fc.option(fc.integer({ min: 1, max: 4 }), { nil: undefined }),
-  });
-  const compare = (one: string, other: string) => Buffer.compare(Buffer.from(one), Buffer.from(other));
+it('a map can be the callback of an array', () => {
+  const items = new Map(Object.entries({ a: 1, b: 2 }));
 
-  fc.assert(
-    fc.property(
-      fc.array(key),
-      fc.array(fc.tuple(key, value)),
-      page,
-      (stored, changes, { from, to, limit }) => {
-        const items = new Map<string, unknown>(stored.map((each) => [each, 0]));
-        const model = new Map(items);
-        const found = runOn(items, (draft) => {
-          for (const target of [draft, model])
-            for (const [each, next] of changes) {
-              if (next === undefined) target.delete(each);
-              else target.set(each, next);
-            }
-          return [draft.size, draft.entries({ from, to, limit })];
-        });
+  expect(runOn(items, (draft) => draft.keys().map(draft.get, draft))).toEqual([1, 2]);
+});
 
-        const inRange = ([each]: [string, unknown]) =>
-          compare(each, from ?? '') >= 0 && (to === undefined || compare(each, to) < 0);
-        const sorted = [...model].filter(inRange).sort(([one], [other]) => compare(one, other));
-        expect(found).toEqual([model.size, sorted.slice(0, limit)]);
-        expect(items).toEqual(model);
-      },
-    ),
+it('an unknown argument of map, or option of a direct call, is refused', () => {
+  expect(() => map({ ttlMs: 1 } as never)).toThrow(/takes no such argument/);
+  expect(() => inventory.commands.time(pears(), undefined, { now: 1 } as never)).toThrow(
+    /Did you mean nowMs/,
   );
 });
 

@@ -22,7 +22,7 @@ export const inventory = defineMachine({
     reserve({ stock, holds }, order: { id: string; sku: string; count: number }, { nowMs }) {
       holds.set(order.id, { sku: order.sku, count: order.count, untilMs: nowMs + 60_000 });
       const left = (stock.get(order.sku) ?? 0) - order.count;
-      if (left < 0) throw Object.assign(new Error('sold out'), { code: 'SOLD_OUT' });
+      if (left < 0) throw Object.assign(new Error('sold out'), { code: 'SOLD_OUT', left });
       stock.set(order.sku, left);
       return left;
     },

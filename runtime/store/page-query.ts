@@ -29,8 +29,8 @@ export function encodePage(query: KvQuery, maxBytes: number): Uint8Array {
 }
 
 /**
- * Puts a descending range into the `failure` branch of a transaction that always fails. Release 0.5.0 cuts
- * any other range at its upper end, and would return the wrong keys. This one it limits only by keys.
+ * Puts a descending range into the `failure` branch of a transaction that always fails. The previous release
+ * cuts any other range at its upper end, and would return the wrong keys. This one it limits only by keys.
  */
 export function descendingPage(request: RangeRequest, ...others: readonly RangeRequest[]): TxnRequest {
   const never: Comparison = { ...onlyKey(request.key), target: 'version', result: 'less', value: 0 };

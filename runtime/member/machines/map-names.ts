@@ -21,7 +21,7 @@ export function mapsResponse(handlers: ReadonlyMap<string, Handler>, { argument 
   return encodeResult({ kind: 'call', revision: 0, isRefused: false, value });
 }
 
-/** Asks a member for the maps. Resolves with undefined in an outage, and if the member runs release 0.5.0. */
+/** Resolves with undefined in an outage, and if the member runs the previous release. */
 export async function askForMaps(
   store: { read(query: CallRequest): Promise<KvResult> },
   machine: string,

@@ -73,7 +73,7 @@ export function receivedError(sent: SentError): unknown {
   const known = classes.find((name) => knownClasses.has(name)) ?? 'Error';
   Object.setPrototypeOf(error, knownClasses.get(known) ?? null);
   Object.defineProperty(error, 'stack', { configurable: true, writable: true, value: stack });
-  // Release 0.5.0 sends neither. It throws this error only before a function runs, so the call was invalid.
+  // The previous release sends neither. A member throws this error only before a function runs.
   if (known === 'CommandRefusedError') Object.assign(error, { kind: 'invalid', fields: {} });
   return Object.assign(error, Object.fromEntries(fields));
 }

@@ -52,6 +52,11 @@ const valueTypes = {
   flag: { description: 'true or false', accepts: (value: unknown) => typeof value === 'boolean' },
   function: { description: 'a function', accepts: (value: unknown) => typeof value === 'function' },
   functionOrObject: { description: 'a function or an object', accepts: objectOr('function') },
+  /** A lone surrogate has no UTF-8 form, and so no position among the keys. */
+  key: {
+    description: 'a string without a lone surrogate',
+    accepts: (value: unknown) => typeof value === 'string' && !/\p{Surrogate}/u.test(value),
+  },
   list: { description: 'a list', accepts: (value: unknown) => isObject(value) && Symbol.iterator in value },
   object: { description: 'an object', accepts: isObject },
   text: { description: 'a string', accepts: (value: unknown) => typeof value === 'string' },
@@ -101,6 +106,15 @@ export function requireOptions(call: string, given: object, names: readonly stri
   const missing = names.filter((name) => optionIn(given, name) === undefined);
   if (missing.length > 0)
     throw invalidArgument(`Cannot call ${call} without ${missing.join(', ')}. Write it as ${example}.`);
+}
+
+/** Throws InvalidOptionsError. `extra` are the arguments after the last one that the call takes. */
+export function refuseExtraArguments(call: string, extra: readonly unknown[]): void {
+  const given = extra.find((argument) => argument !== undefined);
+  if (given === undefined) return;
+  throw invalidArgument(
+    `Cannot pass ${describe(given)} to ${call}: it takes no such argument. Leave it out.`,
+  );
 }
 
 /** Copies options into plain objects for another thread, including inherited ones and getters. */
@@ -218,7 +232,7 @@ function adviceFor(
 function similarName(given: string, known: readonly string[]): string | undefined {
   const hasWord = (name: string) => name.split(/(?=[A-Z])/).some((word) => equalsIgnoringCase(word, given));
   const closest = closestName(given, known) ?? '';
-  if (equalsIgnoringCase(closest, given)) return closest;
+  if (equalsIgnoringCase(closest, given) || equalsIgnoringCase(closest, `${given}s`)) return closest;
   // Almost any two short names are within an edit distance of 2.
   const isLikely =
     given.length > MAX_SHORT_LENGTH || equalsIgnoringCase(closest.slice(0, 1), given.slice(0, 1));

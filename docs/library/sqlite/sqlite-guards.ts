@@ -4,7 +4,7 @@ import type { DatabaseSync, SQLOutputValue, StatementSync } from 'node:sqlite';
 import { type Statement, toJson } from './sql.js';
 import { sqlite } from './sqlite-files.js';
 import { Limits, unwatchTables, watchTables } from './sqlite-limits.js';
-import { withoutSteps, withSteps } from './sqlite-loops.js';
+import { dryRunOf, hasStatement, quote, withoutSteps, withSteps } from './sqlite-loops.js';
 
 type Mode = 'command' | 'query';
 
@@ -33,10 +33,11 @@ export function isDeterministic(error: unknown): boolean {
 /**
  * The authorizer does not see these. ROLLBACK would undo all commands since the last save, a DEFERRED
  * constraint or a foreign key to raft_save would fail the next save, and EXPLAIN shows memory addresses.
+ * An index with raft_row would pass as deterministic, and could not be checked without that function.
  * SQL has no other spelling for a word, so comments and line breaks cannot hide one.
  */
 function refuseWords(text: string): void {
-  const [word] = /\b(ROLLBACK|DEFERRED|EXPLAIN|raft_save)\b/i.exec(text) ?? [];
+  const [word] = /\b(ROLLBACK|DEFERRED|EXPLAIN|raft_save|raft_row)\b/i.exec(text) ?? [];
   if (word === undefined) return;
   throw new Refusal(
     `a command may not contain the word ${word}. Use ABORT and immediate constraints. ` +
@@ -160,6 +161,8 @@ interface Prepared {
   /** The tables in which it may create a rowid. */
   tables: Set<string>;
   hasColumns: boolean;
+  /** Runs first, and counts the bytes that the statement will copy into a table. */
+  dryRun: StatementSync | null;
 }
 
 const LARGEST_ROWID = 2n ** 63n - 1n;
@@ -215,26 +218,45 @@ export class Guards {
     } catch (error) {
       if (Object(error).errcode === SQLITE_LOCKED_VTAB)
         throw new Refusal('a statement cannot write to an R-tree while it reads it. Select the ids first.');
-      throw this.#refusal ?? error;
+      throw this.#refusal ?? this.#unguarded(() => this.#withAdvice(error));
     } finally {
       this.#mode = null;
     }
   }
 
+  /** Explains a missing column that only the steps of a view or trigger name. */
+  #withAdvice(error: unknown): unknown {
+    const { errcode, message } = Object(error);
+    const [, column] = /no such column: .+\.(.+)$/.exec(message) ?? [];
+    if (errcode !== 1 || column === undefined) return error;
+    const isNamed = (text: string) => text.includes(`.${quote(column)}`);
+    const objects = this.#db
+      .prepare('SELECT type, name, sql FROM sqlite_schema ORDER BY name')
+      .all()
+      .filter(({ sql }) => isNamed(String(sql)) && !isNamed(withoutSteps(String(sql))))
+      .map(({ type, name }) => `the ${type} ${name}`);
+    if (objects.length === 0) return error;
+    return new Error(
+      `${message}. A join may need it to count its steps. Drop ${objects.join(' and ')} before you change ` +
+        'what it reads, and create it anew afterwards.',
+    );
+  }
+
   #execute(mode: Mode, [text, values, failure]: Statement['parts']): unknown[] {
     this.#changes = [];
     const cached = mode === 'command' ? this.#statements.get(text) : undefined;
-    const { statement, tables, hasColumns } = cached ?? this.#prepare(mode, text);
+    const { statement, tables, hasColumns, dryRun } = cached ?? this.#prepare(mode, text);
     if (mode === 'command') this.#refuseDropOfParent();
     this.#watchTables(this.#changes.length === 0);
     // A number would be bound as REAL.
     const bound = values.map((value) => (Number.isSafeInteger(value) ? BigInt(Number(value)) : value));
+    dryRun?.all(...bound);
     // Iterating is slower, but can stop before a result has filled the memory.
     const rows = hasColumns ? this.#collect(statement.iterate(...bound)) : statement.all(...bound);
     if (this.#refusal !== null) throw this.#refusal;
     if (mode === 'command') {
       this.#refuseContentOption(text);
-      for (const table of tables) this.#refuseLargestRowid(table);
+      for (const table of tables) this.#unguarded(() => this.#refuseLargestRowid(table));
     }
     if (typeof failure !== 'string' || rows.length > 0) return rows;
     throw hasColumns ? new Error(failure) : new Refusal(`orFail needs RETURNING: ${text}`);
@@ -257,7 +279,7 @@ export class Guards {
     for (const [name, value] of Object.entries(row)) {
       const isSafe = typeof value === 'bigint' && Number.isSafeInteger(Number(value));
       const written = name === 'sql' && typeof value === 'string' ? withoutSteps(value) : value;
-      json[withoutSteps(name)] = isSafe ? Number(value) : toJson(written);
+      json[name] = isSafe ? Number(value) : toJson(written);
     }
     return json;
   }
@@ -271,28 +293,33 @@ export class Guards {
   #prepare(mode: Mode, text: string): Prepared {
     if (mode === 'command') refuseWords(text);
     const tables = new Set<string>();
-    let statement: StatementSync;
-    this.#tables = tables;
-    try {
-      statement = this.#db.prepare(text);
-    } finally {
-      this.#tables = null;
-    }
-    if (statement.sourceSQL.trim() !== text.trim())
+    let statement = this.#prepareGuarded(text, tables);
+    const { sourceSQL } = statement;
+    if (hasStatement(text.slice(sourceSQL.length)))
       throw new Refusal(`pass one statement at a time: ${text}`);
-    // The authorizer has seen the statement as it was written.
-    this.#unguarded(() => {
-      const counted = withSteps(text, this.#db);
-      if (counted !== text) statement = this.#db.prepare(counted);
-    });
+    const counted = this.#unguarded(() => withSteps(sourceSQL, this.#db));
+    // SQLite prepares a cached statement again after a query, under the authorizer. So it must pass now, or
+    // only the members that have served a query would refuse it.
+    if (counted !== sourceSQL) statement = this.#prepareGuarded(counted, tables);
     statement.setReadBigInts(true);
-    const prepared = { statement, tables, hasColumns: statement.columns().length > 0 };
+    const dryText = mode === 'command' ? this.#unguarded(() => dryRunOf(counted, this.#db)) : null;
+    const dryRun = dryText === null ? null : this.#prepareGuarded(dryText, tables);
+    const prepared = { statement, tables, hasColumns: statement.columns().length > 0, dryRun };
     // A change of the schema may yet be undone.
     if (mode === 'command' && !this.#hasChangedSchema) {
       if (this.#statements.size === MAX_CACHED_STATEMENTS) this.#statements.clear();
       this.#statements.set(text, prepared);
     }
     return prepared;
+  }
+
+  #prepareGuarded(text: string, tables: Set<string>): StatementSync {
+    this.#tables = tables;
+    try {
+      return this.#db.prepare(text);
+    } finally {
+      this.#tables = null;
+    }
   }
 
   #authorize(action: Action): number {
@@ -348,6 +375,7 @@ export class Guards {
   }
 
   #callFunction(name: string, values: SQLOutputValue[]): SQLOutputValue {
+    if (DATES.includes(name)) this.#limits.countDate();
     if (this.#mode !== 'command') {
       if (name !== 'changes' && name !== 'last_insert_rowid') return calculate(name, values, false);
       // These two describe this connection, and `run` reports them.
@@ -367,7 +395,7 @@ export class Guards {
 
   /** Once a table has the largest rowid, SQLite picks the next ones at random. */
   #refuseLargestRowid(table: string): void {
-    const probes = this.#probes.get(table) ?? this.#unguarded(() => this.#prepareProbes(table));
+    const probes = this.#probes.get(table) ?? this.#prepareProbes(table);
     if (probes.some((probe) => probe.get() !== undefined))
       throw new Refusal(`after the rowid ${LARGEST_ROWID}, the next one would be random. Use a smaller key.`);
   }

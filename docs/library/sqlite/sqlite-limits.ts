@@ -6,6 +6,10 @@ import { quote, stepWithBytes } from './sqlite-loops.js';
 /** The log is replayed under these limits. So change them as you would upgrade SQLite: after a save. */
 const MAX_STEPS = 10_000_000;
 const BYTES_PER_STEP = 100;
+/** A call of a date function takes about as long as this many steps. */
+const STEPS_PER_DATE = 10;
+/** Of the date calls between two steps, only this many count. More come from one pass over a table. */
+const MAX_DATES_PER_STEP = 20;
 const MAX_BYTES = 64 * 1024 * 1024;
 /**
  * SQLite reports an exhausted AUTOINCREMENT as a full disk, and may undo all unsaved commands. No statement
@@ -72,15 +76,25 @@ export function unwatchTables(db: DatabaseSync): void {
 export class Limits {
   #steps = 0;
   #resultBytes = 0;
+  /** The date calls since the last step. */
+  #dates = 0;
 
   constructor(db: DatabaseSync) {
     Object(db).limits.length = MAX_BYTES;
     db.function('raft_step', { varargs: true }, (...lengths) => this.#step(lengths));
+    // SQLite tests only deterministic conditions while it builds an automatic index.
+    db.function('raft_row', { deterministic: true, useBigIntArguments: true }, (_rowid) => this.#step([]));
   }
 
   beginRequest(): void {
     this.#steps = 0;
     this.#resultBytes = 0;
+    this.#dates = 0;
+  }
+
+  /** The next step pays for the call. So it is free in one pass over a table, which takes no steps. */
+  countDate(): void {
+    this.#dates += 1;
   }
 
   countResult(row: Record<string, unknown>): void {
@@ -92,7 +106,8 @@ export class Limits {
   }
 
   #step(lengths: unknown[]): number {
-    this.#steps += 1;
+    this.#steps += 1 + Math.min(this.#dates, MAX_DATES_PER_STEP) * STEPS_PER_DATE;
+    this.#dates = 0;
     for (const bytes of lengths) if (Number(bytes) > 0) this.#steps += Number(bytes) / BYTES_PER_STEP;
     if (this.#steps <= MAX_STEPS) return 1;
     throw new Error(

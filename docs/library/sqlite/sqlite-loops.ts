@@ -3,22 +3,28 @@
  * same row on every member. Node.js can neither interrupt SQLite nor count its instructions.
  */
 
-import type { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
 
 /** A word in upper case, a literal, a sign, or a pair of parentheses with the tokens between them. */
 type Token = { word: string; start: number; end: number; inner: Token[] };
-/** The WITH clauses around a token, and the names of those of their tables whose definition it is in. */
-type Scope = { withs: string[]; defining: string[] };
-/** The tables that a SELECT, UPDATE or DELETE loops over, and its WHERE clause, which may be empty. */
-type Loops = { sources: Token[][]; where: Token[]; end: number; scope: Scope; hasRightJoin: boolean };
+/**
+ * The WITH clauses around a token, the names of those of their tables whose definition it is in, and the word
+ * before its parentheses.
+ */
+type Scope = { withs: string[]; defining: string[]; after: string };
+/** A SELECT, UPDATE or DELETE up to the end of WHERE, its tables, and whether that fills its parentheses. */
+type Loops = { tokens: Token[]; sources: Token[][]; where: Token[]; scope: Scope; isWhole: boolean };
 /** A table, view, subquery or function in a FROM clause. */
 type Table = { name: Token; alias: string; text: string; isFunction: boolean };
+/** A column of one of these. `table` is null if it is computed. */
+type Column = { name: string; table: string | null };
 
 const TOKENS =
   /\s+|--[^\n]*|\/\*.*?(?:\*\/|$)|(?:'[^']*')+|(?:"[^"]*")+|(?:`[^`]*`)+|\[.*?]|[\w$\x80-\uffff]+|./gs;
 const STATEMENT = /^(SELECT|VALUES|INSERT|REPLACE|UPDATE|DELETE|WITH)$/;
 const CLAUSE = /^(WHERE|GROUP|HAVING|ORDER|LIMIT|UNION|INTERSECT|EXCEPT|RETURNING|;)$/;
 const JOIN_KIND = /^(NATURAL|LEFT|RIGHT|FULL|OUTER|INNER|CROSS)$/;
+const ROW_OF_TRIGGER = /["`[]?\b(NEW|OLD)["`\]]?\.(\w+|"[^"]*"|`[^`]*`|\[.*?])/gi;
 const MARK = '/*raft_step*/';
 
 export const quote = (name: string) => `"${name.replaceAll('"', '""')}"`;
@@ -29,12 +35,14 @@ export function stepWithBytes(table: string, columns: string[]): string {
   return `raft_step(${columns.slice(0, 1000).map((name) => `octet_length(${table}.${quote(name)})`)})`;
 }
 
-/** Removes the calls from the name of a result column, or from the stored text of a view or trigger. */
+/** Removes the calls from the stored text of a view or trigger. */
 export const withoutSteps = (text: string) => text.replace(/\/\*raft_step\*\/.*?\/\*raft_step\*\//gs, '');
 
 const END: Token = { word: ';', start: 0, end: 0, inner: [] };
 const first = (tokens: Token[]) => tokens[0] ?? END;
 const last = (tokens: Token[]) => tokens.at(-1) ?? END;
+const textOf = (text: string, tokens: Token[]) => text.slice(first(tokens).start, last(tokens).end);
+const wordsOf = (tokens: Token[]): string[] => tokens.flatMap(({ word, inner }) => [word, ...wordsOf(inner)]);
 
 function tokenize(text: string): Token[] {
   const open: Token[] = [{ ...END, inner: [] }];
@@ -48,6 +56,8 @@ function tokenize(text: string): Token[] {
   }
   return first(open).inner;
 }
+
+export const hasStatement = (text: string) => tokenize(text).some(({ word }) => word !== ';');
 
 /** Splits at commas and joins. */
 function split(tokens: Token[]): Token[][] {
@@ -66,8 +76,11 @@ function split(tokens: Token[]): Token[][] {
   return parts;
 }
 
-/** Finds the loops in these tokens and in their subqueries. SQLite has already accepted the syntax. */
-function findLoops(text: string, tokens: Token[], outer: Scope): Loops[] {
+/**
+ * Finds the loops in these tokens and in their subqueries, and adds their result columns to `results`. SQLite
+ * has already accepted the syntax.
+ */
+function findLoops(text: string, tokens: Token[], outer: Scope, results: Token[][]): Loops[] {
   const word = (at: number) => (tokens[at] ?? END).word;
   const next = (at: number, isFound: (at: number) => boolean) => {
     while (at < tokens.length && !isFound(at)) at += 1;
@@ -85,6 +98,7 @@ function findLoops(text: string, tokens: Token[], outer: Scope): Loops[] {
   let scope = outer;
   /** The table of an UPDATE whose FROM is still to come. */
   let target: Token[][] = [];
+  let verbAt = 0;
 
   /** Returns the position of the clause's last token. */
   const readWith = (at: number): number => {
@@ -96,7 +110,7 @@ function findLoops(text: string, tokens: Token[], outer: Scope): Loops[] {
     scope = { ...scope, withs: [...scope.withs, text.slice(first(clause).start, last(clause).end)] };
     for (const table of split(tokens.slice(start, end))) {
       const defining = [...scope.defining, unquote(first(table).word)];
-      found.push(findLoops(text, last(table).inner, { ...scope, defining }));
+      found.push(findLoops(text, last(table).inner, { ...scope, defining, after: 'AS' }, results));
     }
     return end - 1;
   };
@@ -109,15 +123,23 @@ function findLoops(text: string, tokens: Token[], outer: Scope): Loops[] {
     const sources = [...target, ...split(list)];
     target = isFrom(end) ? sources : [];
     const where = word(end) === 'WHERE' ? tokens.slice(end, next(end + 1, isClause)) : [];
-    const hasRightJoin = /\b(RIGHT|FULL) (OUTER )?JOIN\b/.test(list.map(({ word }) => word).join(' '));
+    const own = tokens.slice(verbAt, end + where.length);
     if (!isFrom(end))
-      found.push([{ sources, where, end: last(tokens.slice(at, end)).end, scope, hasRightJoin }]);
+      found.push([{ tokens: own, sources, where, scope, isWhole: own.length === tokens.length }]);
+  };
+  const readResults = (at: number): void => {
+    const start = at + (/^(DISTINCT|ALL)$/.test(word(at + 1)) ? 2 : 1);
+    const end = next(start, (at) => isClause(at) || isFrom(at));
+    results.push(...split(tokens.slice(start, end)));
   };
 
   for (let at = 0; at < tokens.length; at += 1) {
+    const { inner } = tokens[at] ?? END;
+    if (/^(SELECT|UPDATE|DELETE)$/.test(word(at))) verbAt = at;
     if (word(at) === ';') scope = outer;
-    else if (word(at) === '(') found.push(findLoops(text, tokens[at]?.inner ?? [], scope));
+    else if (word(at) === '(') found.push(findLoops(text, inner, { ...scope, after: word(at - 1) }, results));
     else if (word(at) === 'WITH') at = readWith(at);
+    else if (word(at) === 'SELECT' || word(at) === 'RETURNING') readResults(at);
     else if (isFrom(at) || isUpdate(at)) readSources(at);
   }
   return found.flat();
@@ -126,41 +148,45 @@ function findLoops(text: string, tokens: Token[], outer: Scope): Loops[] {
 class CountedStatement {
   readonly #text: string;
   readonly #db: DatabaseSync;
+  /** Whether it creates a view or trigger. */
+  readonly #isStored: boolean;
   readonly #insertions: [position: number, addition: string][] = [];
 
-  constructor(text: string, db: DatabaseSync) {
+  constructor(text: string, db: DatabaseSync, isStored: boolean) {
     this.#text = text;
     this.#db = db;
+    this.#isStored = isStored;
   }
 
   insert(position: number, addition: string): void {
     this.#insertions.push([position, MARK + addition + MARK]);
   }
 
-  count({ sources, where, end, scope, hasRightJoin }: Loops): void {
+  count(loops: Loops): void {
+    const { tokens, sources, where } = loops;
+    if (this.#isIndexLookup(loops)) return;
+    const hasRightJoin = /\b(RIGHT|FULL) (OUTER )?JOIN\b/.test(tokens.map(({ word }) => word).join(' '));
     const aliases = new Set<string>();
     const steps = sources.map((source, at) => {
-      const step = this.#stepOf(this.#tableOf(source, aliases), scope, sources.length > 1);
+      const step = this.#stepOf(this.#tableOf(source, aliases), loops);
+      const isLeftJoin = /^(LEFT|OUTER)$/.test(tokens[tokens.indexOf(first(source)) - 2]?.word ?? '');
       // An outer join tests WHERE only for the rows that pass ON.
       const on = source.findIndex(({ word }) => word === 'ON');
-      if (on !== -1) this.#prepend(step, source.slice(on));
+      if (on !== -1 && (isLeftJoin || hasRightJoin)) this.#prepend(step, source.slice(on));
       else if (at > 0 && at < sources.length - 1 && hasRightJoin)
         throw new Error('Refused: with a RIGHT or FULL JOIN, the earlier joins need ON. Add it.');
       return step;
     });
     if (where.length > 0) this.#prepend(steps.join(' AND '), where);
-    else this.insert(end, ` WHERE ${steps.join(' AND ')}`);
+    else this.insert(last(tokens).end, ` WHERE ${steps.join(' AND ')}`);
   }
 
-  /** Counts the bytes that a query hands to an INSERT or a new table. OFFSET keeps it from running twice. */
-  countWritten(query: Token[], scope: Scope): void {
-    const { start } = first(query);
-    const { end } = last(query);
-    const columns = this.#columns(`SELECT * FROM (${this.#text.slice(start, end)})`, scope) ?? [];
-    const step = stepWithBytes('raft_rows', columns);
-    // This text is not stored, and a mark would become part of the name of the last column.
-    this.#insertions.push([start, ' SELECT * FROM (SELECT * FROM (']);
-    this.#insertions.push([end, `) LIMIT -1 OFFSET 0) AS raft_rows WHERE ${step} `]);
+  /** Keeps the name of a result column with a subquery. Without an alias, its text would be its name. */
+  keepName(column: Token[]): void {
+    if (!wordsOf(column).includes('FROM')) return;
+    const name = textOf(this.#text, column);
+    const hasAlias = /syntax error$/.test(String(tryToPrepare(this.#db, `SELECT ${name} AS second_alias`)));
+    if (!hasAlias) this.insert(last(column).end, ` AS ${quote(name)}`);
   }
 
   toString(): string {
@@ -177,8 +203,7 @@ class CountedStatement {
 
   /** Gives the table an alias if it has no name of its own in this clause. */
   #tableOf(source: Token[], aliases: Set<string>): Table {
-    const rest = source.findIndex(({ word }) => /^(ON|USING|INDEXED|NOT)$/.test(word));
-    const head = rest === -1 ? source : source.slice(0, rest);
+    const head = headOf(source);
     const nameAt = head[1]?.word === '.' ? 2 : 0;
     const name = head[nameAt] ?? END;
     const isFunction = head[nameAt + 1]?.word === '(';
@@ -194,78 +219,154 @@ class CountedStatement {
     return { name, alias, isFunction, text: this.#text.slice(first(head).start, name.end) };
   }
 
-  /** SQLite tests a condition in the loop of the table that it names. `coalesce` names, but never reads. */
-  #stepOf({ name, alias, isFunction, text }: Table, scope: Scope, isJoined: boolean): string {
+  /** Whether this is the subquery of an IN that SQLite answers from an index. A WHERE would prevent that. */
+  #isIndexLookup({ tokens, sources, where, scope, isWhole }: Loops): boolean {
+    if (scope.after !== 'IN' || !isWhole || where.length > 0 || sources.length > 1) return false;
+    const query = inScope(`SELECT 1 IN (${textOf(this.#text, tokens)})`, scope);
+    const plan = tryToPrepare(this.#db, `EXPLAIN QUERY PLAN ${query}`);
+    const details = plan instanceof Error ? [] : plan.all().map(({ detail }) => String(detail));
+    return details.some((detail) => detail.endsWith('FOR IN-OPERATOR')) && !/SUBQUERY/.test(`${details}`);
+  }
+
+  /**
+   * SQLite tests a condition in the loop of the table that it names, or else in the outermost loop. A view or
+   * trigger depends on what its steps name, so those name as little as they can.
+   */
+  #stepOf({ name, alias, isFunction, text }: Table, loops: Loops): string {
+    const { sources, scope } = loops;
     const columnsOf = (list: string) => this.#columns(`SELECT ${list} FROM ${text}`, scope);
-    if (isFunction || columnsOf('_rowid_') !== null) return `coalesce(raft_step(), ${alias}._rowid_)`;
-    const columns = columnsOf('*') ?? [];
-    if (columns.length === 0 && isJoined)
+    const isJoined = sources.length > 1;
+    const isRecursive = scope.defining.includes(unquote(name.word));
+    // SQLite may turn a subquery of a table into a join, above all after EXISTS.
+    const mayBeJoined = isJoined || scope.after === 'EXISTS' || !this.#isStored;
+    if (!mayBeJoined && !isRecursive) return 'raft_step()';
+    // `coalesce` names a column, but never reads it.
+    if (isFunction) return `coalesce(raft_step(), ${alias}."_rowid_")`;
+    if (columnsOf('_rowid_') !== null) return `raft_row(${alias}."_rowid_")`;
+    const found = columnsOf('*') ?? [];
+    const all = found.map(({ name }) => name);
+    if (all.length === 0 && isJoined)
       throw new Error(
         `Refused: cannot count the rows of ${text}. In a join, a table ` +
           'must exist, and a subquery must have a named column, and must not refer to an outer query.',
       );
-    if (columns.length === 0) return 'raft_step()';
+    const columns = this.#isStored ? neededColumns(loops, alias, found) : all;
     // The values of a recursion can grow with each row.
-    if (scope.defining.includes(unquote(name.word))) return stepWithBytes(alias, columns);
-    const key = this.#keyOf(name, columns).map((column) => `${alias}.${quote(column)}`);
-    return `coalesce(raft_step(), ${key})`;
+    if (isRecursive) return stepWithBytes(alias, columns);
+    // SQLite tests first what an index covers, and every index covers the key.
+    const keys = this.#db.prepare('SELECT name FROM pragma_table_info(?) WHERE pk').all(unquote(name.word));
+    const key = all.filter((column) => keys.some(({ name }) => name === column));
+    if (key.length === 0 && !isJoined) return 'raft_step()';
+    const list = (key.length > 0 ? key : columns).slice(0, 999);
+    return `coalesce(raft_step(), ${list.map((column) => `${alias}.${quote(column)}`)})`;
   }
 
-  /**
-   * SQLite tests first what an index covers, and every index covers the key. Without a key, this returns all
-   * columns, because SQLite replaces one by a constant that it must equal.
-   */
-  #keyOf(table: Token, columns: string[]): string[] {
-    const rows = this.#db.prepare('SELECT name FROM pragma_table_info(?) WHERE pk').all(unquote(table.word));
-    const key = columns.filter((column) => rows.some(({ name }) => name === column));
-    return (key.length > 0 ? key : columns).slice(0, 999);
-  }
-
-  #columns(query: string, { withs }: Scope): string[] | null {
-    const scoped = withs.reduceRight((inner, clause) => `${clause} SELECT * FROM (${inner})`, query);
+  #columns(query: string, scope: Scope): Column[] | null {
+    const scoped = inScope(query, scope);
     // The second text is for a subquery that uses the row of a trigger.
-    for (const text of new Set([scoped, scoped.replace(/\b(NEW|OLD)\.(\w+|"[^"]*")/gi, 'NULL')])) {
-      try {
-        const columns = this.#db.prepare(text).columns();
-        // The name of a column changes with the calls that it contains, and with the NULL from above.
-        return columns.map(({ name }) => name).filter((name) => !/\b(SELECT|NULL)\b/i.test(name));
-      } catch (error) {
-        // Any code but SQLITE_ERROR is a fault of this member, and must not change the statement.
-        if (Object(error).errcode !== 1) throw error;
-      }
+    for (const text of new Set([scoped, scoped.replace(ROW_OF_TRIGGER, 'NULL')])) {
+      const statement = tryToPrepare(this.#db, text);
+      if (statement instanceof Error) continue;
+      // A name changes with the NULL from above, and the suffix of a duplicate may be random.
+      return statement.columns().filter(({ name }) => !/\bNULL\b|:\d+$/i.test(name));
     }
     return null;
   }
 }
 
-/** The query of an INSERT or CREATE TABLE, and the WITH clause before the statement. */
-function writtenQuery(text: string, tokens: Token[]): { query: Token[]; scope: Scope } {
-  const words = tokens.map(({ word }) => word);
-  const into = words.findIndex(
-    (word, at) => word === 'INTO' || (word === 'TABLE' && words[at - 1] === 'CREATE'),
+function tryToPrepare(db: DatabaseSync, text: string): StatementSync | Error {
+  try {
+    return db.prepare(text);
+  } catch (error) {
+    // Any code but SQLITE_ERROR is a fault of this member, and must not change the statement.
+    if (Object(error).errcode !== 1) throw error;
+    return new Error(Object(error).message);
+  }
+}
+
+/** A table and its alias, without the condition of its join. */
+function headOf(source: Token[]): Token[] {
+  const rest = source.findIndex(({ word }) => /^(ON|USING|INDEXED|NOT)$/.test(word));
+  return rest === -1 ? source : source.slice(0, rest);
+}
+
+const inScope = (query: string, { withs }: Scope) =>
+  withs.reduceRight((inner, clause) => `${clause} SELECT * FROM (${inner})`, query);
+
+/**
+ * The columns that a stored step names: those that its query names anyway. One more is needed if all of them
+ * may be constant, because SQLite would test such a step outside the loop.
+ */
+function neededColumns({ tokens, sources }: Loops, alias: string, columns: Column[]): string[] {
+  // The name and alias of a table are no columns, and a subquery has its own.
+  const heads = sources.flatMap((source) =>
+    headOf(source).filter(({ word }, at) => at === 0 || word !== '('),
   );
-  const start = words.findIndex((word, at) => at > into && STATEMENT.test(word));
+  const words = wordsOf(tokens.filter((token) => !heads.includes(token)));
+  const table = unquote(alias.toUpperCase());
+  const isOwn = (at: number) =>
+    words[at + 1] !== '.' && (words[at - 1] !== '.' || unquote(words[at - 2] ?? '') === table);
+  const uses = ({ name }: Column) =>
+    [...words.entries()].flatMap(([at, word]) =>
+      unquote(word) === name.toUpperCase() && isOwn(at) ? at : [],
+    );
+  const isFixed = (at: number) => words[at + 1] === '=' && /^['\d]/.test(words[at + 2] ?? '');
+  const varies = (column: Column) => column.table !== null && !uses(column).some(isFixed);
+  const named = columns.filter((column) => uses(column).length > 0);
+  const more = columns.find(varies);
+  const needed = named.some(varies) ? named : more === undefined ? columns : [...named, more];
+  return needed.map(({ name }) => name);
+}
+
+/**
+ * For an INSERT or CREATE TABLE that selects from tables, returns a query that counts the bytes of its rows.
+ * A subquery in the statement itself would convert values, and a trigger would fire only after SQLite has
+ * written all rows to a temporary file.
+ */
+export function dryRunOf(text: string, db: DatabaseSync): string | null {
+  const tokens = tokenize(text).filter(({ word }) => word !== ';');
+  const words = tokens.map(({ word }) => word);
+  const head = words[0] === 'CREATE' ? words.indexOf('TABLE') : words.indexOf('INTO');
+  const start = words.findIndex((word, at) => at > head + 1 && /^(SELECT|VALUES|WITH)$/.test(word));
   const isAfter = (word: string, at: number) =>
     at > start && (/^(RETURNING|;)$/.test(word) || (word === 'ON' && words[at + 1] === 'CONFLICT'));
-  const query = into === -1 || start === -1 ? [] : tokens.slice(start, [...words, ';'].findIndex(isAfter));
+  const query = tokens.slice(start, [...words, ';'].findIndex(isAfter));
+  if (head === -1 || start === -1 || !query.some(({ word }) => word === 'FROM')) return null;
+  // With IF NOT EXISTS, the query of a table that exists does not run.
+  const created = words[head + 2] === 'NOT' ? textOf(text, tokens.slice(head + 4, start - 1)) : '';
+  if (!(tryToPrepare(db, `SELECT 1 FROM ${created}`) instanceof Error)) return null;
   const verb = tokens.find(({ word }, at) => /^(INSERT|REPLACE)$/.test(word) && words[at - 1] === '(');
-  const withs = words[0] === 'WITH' ? [text.slice(0, verb?.start)] : [];
-  return { query: query.some(({ word }) => word === 'SELECT') ? query : [], scope: { withs, defining: [] } };
+  const withClause = words[0] === 'WITH' ? text.slice(0, verb?.start) : '';
+  const rows = `${withClause} SELECT * FROM (${textOf(text, query)})`;
+  const columns = db
+    .prepare(rows)
+    .columns()
+    .map((_, at) => `c${at}`);
+  // The last parameter lets it take all values of the statement, also those of an upsert or of RETURNING.
+  const numbers = wordsOf(tokens).flatMap((word, at, all) => (word === '?' ? Number(all[at + 1]) || 0 : []));
+  const lastNumber = numbers.reduce(
+    (largest, number) => (number > 0 ? Math.max(largest, number) : largest + 1),
+    0,
+  );
+  return `WITH raft_rows (${columns}) AS (${rows})
+    SELECT count(${stepWithBytes('raft_rows', columns)}), ?${lastNumber || 1} IS NULL FROM raft_rows`;
 }
 
 /** Returns a valid statement with the calls added. A view or trigger is stored with them. */
 export function withSteps(text: string, db: DatabaseSync): string {
   const tokens = tokenize(text);
-  const found = findLoops(text, tokens, { withs: [], defining: [] });
   const creates = tokens.find((_, at) => tokens[at - 1]?.word === 'CREATE')?.word;
+  // The arguments of a module are not SQL.
+  if (creates === 'VIRTUAL') return text;
   const isStored = creates === 'VIEW' || creates === 'TRIGGER';
-  const { query, scope } = writtenQuery(text, isStored ? [] : tokens);
+  const results: Token[][] = [];
+  const found = findLoops(text, tokens, { withs: [], defining: [], after: '' }, results);
   const isOneScan = found.flatMap(({ sources }) => sources).length < 2 && !found[0]?.scope.withs.length;
   // One pass over a table ends, however large that is.
-  if (isOneScan && !isStored && query.length === 0) return text;
-  const statement = new CountedStatement(text, db);
+  if (isOneScan && !isStored) return text;
+  const statement = new CountedStatement(text, db, isStored);
   for (const loops of found) statement.count(loops);
-  if (query.length > 0) statement.countWritten(query, scope);
+  for (const column of results) statement.keepName(column);
   // Triggers that fire each other multiply, even if none has a loop.
   const body = tokens.find(({ word }, at) => word === 'BEGIN' && STATEMENT.test(tokens[at + 1]?.word ?? ''));
   if (creates === 'TRIGGER' && body !== undefined) statement.insert(body.end, ' SELECT raft_step();');

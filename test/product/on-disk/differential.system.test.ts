@@ -103,6 +103,8 @@ class Cluster {
     const cluster = this;
     const observed = new (class extends SqliteMachine {
       override apply(command: Uint8Array) {
+        // A query expires the cached statements, so only this member prepares them again.
+        if (id === 'n1') this.query(encode([sql`SELECT 1`]));
         const result = super.apply(command);
         const index = stepIndexOf(command);
         if (index !== null)

@@ -98,3 +98,50 @@ export function randomLoop(random: SeededRandom, size: number): string[] {
   const hidden = random.pick(HIDING_PLACES).replace('%', () => loop);
   return random.pick(USES).map((text) => text.replace('%', () => hidden));
 }
+
+/** Columns of each affinity, with values that another affinity would change. */
+export const TYPED_TABLES = [
+  'CREATE TABLE typed (id INTEGER PRIMARY KEY, r REAL, i INTEGER, t TEXT, b, spare)',
+  "INSERT INTO typed VALUES (1, 1.5, 9007199254740993, '007', '1.0', 0), (2, 3, 7, 'x', 2, 0)",
+  'CREATE TABLE target (t TEXT, i INTEGER, r REAL, b, c, d, e)',
+  'CREATE VIEW whole AS SELECT * FROM typed',
+];
+
+/** In these, @ is a source and ~ a column. None names the column `spare`. */
+const TYPED_SOURCES = ['typed', 'whole', '(SELECT * FROM typed)', '(SELECT DISTINCT * FROM whole)'];
+const TYPED_QUERIES = [
+  'SELECT ~, ~ FROM @ UNION ALL SELECT ~, ~ FROM @',
+  'SELECT ~, ~ FROM @ UNION SELECT ~, 0 FROM @',
+  'WITH w AS (SELECT * FROM @) SELECT ~, ~ FROM w',
+  'SELECT x.~, y.~ FROM @ x JOIN @ y ON x.id = y.id',
+  'SELECT x.~, y.~ FROM @ x LEFT JOIN @ y USING (id)',
+  'SELECT ~, (SELECT count(*) FROM @ y WHERE y.id < x.id) + 1 FROM @ x',
+  'SELECT ~, (SELECT max(~) FROM @) most FROM @ WHERE id IN (SELECT id FROM @)',
+  'SELECT ~, k FROM @ JOIN (SELECT 1 AS k, 0, 0, 0, 0, 0, 0, 0) ON id = k',
+  'WITH r AS (SELECT * FROM @ UNION SELECT x.* FROM @ x JOIN r ON x.id = r.id + 1) SELECT ~, ~ FROM r',
+];
+const MIGRATIONS = ['ALTER TABLE typed DROP spare', 'ALTER TABLE typed RENAME spare TO other'];
+/** In these, % is a query and ! a migration. */
+const TYPED_USES = [
+  ['INSERT INTO target (t, i) %'],
+  ['INSERT INTO target (b, t) % RETURNING ?2 AS unbound'],
+  ['INSERT INTO target SELECT 0, 0, 0, 0, 0, 0, 0 WHERE EXISTS (%)'],
+  ['CREATE TABLE copy AS %', 'SELECT * FROM copy', "SELECT sql FROM sqlite_schema WHERE name = 'copy'"],
+  ['CREATE VIEW kept AS %', '!', 'SELECT * FROM kept'],
+  [
+    'CREATE TRIGGER t AFTER INSERT ON typed BEGIN INSERT INTO target (t, b) %; END',
+    '!',
+    'INSERT INTO typed (id) VALUES (3)',
+  ],
+];
+
+/** Returns statements that show whether counting has changed a value, a name or a dependency. */
+export function randomTypedUse(random: SeededRandom): string[] {
+  const query = random
+    .pick(TYPED_QUERIES)
+    .replaceAll('@', () => random.pick(TYPED_SOURCES))
+    .replaceAll('~', () => random.pick(['r', 'i', 't', 'b']));
+  const use = random.pick(TYPED_USES).map((text) => text.replace('!', random.pick(MIGRATIONS)));
+  const values = 'SELECT quote(t), quote(i), quote(r), quote(b) FROM target ORDER BY 1, 2, 3, 4';
+  return [...use.map((text) => text.replace('%', query)), values];
+}

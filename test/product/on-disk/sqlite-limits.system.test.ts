@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
 import { byTier } from '../../setup/tier.ts';
 import { DatabaseSync, open } from './opened-machine.ts';
-import { loopTables, randomLoop } from './random-loops.ts';
+import { loopTables, randomLoop, randomTypedUse, TYPED_TABLES } from './random-loops.ts';
 
 const SEEDS = Array.from({ length: byTier({ system: 300, long: 5000 }) }, (_, at) => at + 1);
 /** Leaves a request 5,000 steps. So a loop that is not counted can be small, and fails instead of hanging. */
@@ -44,6 +44,85 @@ it('a random loop within the steps has the rows, names and schema of a plain SQL
     expect(apply(...statements), `seed ${seed}: ${statements}`).toEqual({ rows });
   }
   expect(query('PRAGMA quick_check')).toEqual([{ quick_check: 'ok' }]);
+});
+
+it('counting changes no stored value, no name of a column, and nothing that a migration may do', async () => {
+  const { apply, connection } = await open();
+  const plain = new DatabaseSync(':memory:', { readBigInts: true });
+  onTestFinished(() => plain.close());
+  apply(...TYPED_TABLES);
+  plain.exec(TYPED_TABLES.join(';'));
+  const asText = (rows: unknown) =>
+    JSON.stringify(rows, (_, value) => (/^(bigint|number)$/.test(typeof value) ? `#${value}` : value));
+
+  for (const seed of SEEDS) {
+    const statements = randomTypedUse(new SeededRandom(seed));
+    for (const db of [plain, connection]) db.exec('SAVEPOINT seed');
+
+    const rows = statements.map((text) => plain.prepare(text).all());
+    expect(asText(apply(...statements)), `seed ${seed}: ${statements}`).toBe(asText({ rows }));
+
+    for (const db of [plain, connection]) db.exec('ROLLBACK TO seed; RELEASE seed');
+    // This empties the machine's cache of statements, which knows nothing of the savepoint.
+    apply('CREATE TABLE undone (a)', UNDO);
+  }
+});
+
+it.each([
+  ['CREATE VIRTUAL TABLE mail USING fts5(subject, from, to)'],
+  ['SELECT 1; -- done'],
+  [SPEND, 'CREATE TABLE IF NOT EXISTS sink AS SELECT zeroblob(10000) FROM plain'],
+  [
+    'CREATE TRIGGER t INSTEAD OF UPDATE ON seen BEGIN SELECT 1; END',
+    'UPDATE seen AS s SET same = 2 WHERE x IN (SELECT n FROM sink)',
+  ],
+  [
+    'CREATE TRIGGER t BEFORE INSERT ON fuse WHEN NEW.n NOT IN (SELECT x FROM indexed_keys) ' +
+      'BEGIN SELECT 1; END',
+    SPEND,
+    'INSERT INTO fuse SELECT x FROM plain',
+  ],
+  [SPEND, 'SELECT count(*) FROM plain a JOIN plain b ON b.rowid <= 40'],
+  [SPEND, `SELECT count(${Array(10).fill('date(x)').join(' || ')}) FROM plain`],
+])('an ordinary statement is not refused: %#', async (...statements) => {
+  const { apply } = await open();
+  apply(...loopTables(100));
+
+  expect(apply(...statements)).toHaveProperty('rows');
+});
+
+it.each([
+  ["WITH r(x) AS (SELECT '2020-01-01' UNION ALL SELECT date(x, '+1 day') FROM r LIMIT 1000) SELECT 0 IN r"],
+  [
+    'CREATE TABLE prices AS SELECT x FROM plain',
+    'CREATE TRIGGER t AFTER UPDATE ON plain BEGIN SELECT 1 FROM sink LEFT JOIN prices ON x = n; END',
+    'UPDATE plain SET same = 2',
+  ],
+])('date calls in a loop, and the rows of an automatic index, take steps: %#', async (...statements) => {
+  const { apply } = await open();
+  apply(...loopTables(100));
+
+  expect(apply(SPEND, ...statements).error).toMatch(TOO_MANY_STEPS);
+});
+
+it('a migration that renames what a view needs for counting is told to create the view anew', async () => {
+  const { apply } = await open();
+  apply(...TYPED_TABLES, 'CREATE VIEW pairs AS SELECT count(*) FROM whole a, whole b');
+
+  expect(apply('ALTER TABLE typed RENAME id TO n').error).toMatch(/\.id\. .* Drop the view pairs/);
+});
+
+it.each([
+  ['INSERT INTO sink SELECT pageno FROM (SELECT 1 AS pageno) JOIN dbstat USING (pageno)'],
+  ['INSERT INTO bytecode VALUES (1)'],
+])('a query between two runs of a command does not change its outcome: %s', async (text) => {
+  const { apply, query } = await open();
+  apply('CREATE TABLE sink (n)', 'CREATE TABLE bytecode (n)');
+  const before = apply(text);
+
+  query('SELECT 1');
+
+  expect(apply(text)).toEqual(before);
 });
 
 it('a recursion without end is refused in a command and in a query, and the next one runs', async () => {

@@ -334,6 +334,8 @@ interface LockRequestDependencies {
   readonly leaderTimeoutMs: number;
   /** Whether this process is the leader, or can reach it. */
   readonly reachesLeader: () => boolean;
+  /** A client knows why it reaches no leader. Default: a general NoLeaderError. */
+  readonly noLeaderError?: () => Error;
   /**
    * Whether this process is the leader and no other can be elected without its vote. Such a leader never
    * expires its own requests, so no other process can get the lock of a running job. Default: false.
@@ -604,7 +606,8 @@ class LockRequest {
 
   #resultOf(outcome: LockOutcome): unknown {
     if (outcome === 'withdrawn') return Promise.reject(this.#withdrawal);
-    if (outcome === 'leaderless') return Promise.reject(noLeader(this.#options.name));
+    if (outcome === 'leaderless')
+      return Promise.reject(this.#dependencies.noLeaderError?.() ?? noLeader(this.#options.name));
     // Deferred, because application code must not run inside a step of the chart.
     if (this.#lockIsTaken) return Promise.resolve(null).then(this.#options.job);
     const { error, result } = { error: undefined, result: undefined, ...this.#outcome };

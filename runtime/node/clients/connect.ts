@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument, requireOptions, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { isName, MAX_NAME_BYTES } from '../../member/store-keys.ts';
+import { guardedCallback } from '../../raft/node-problem.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';
 import { warnOfFailedAssertions } from '../base/assertion-warnings.ts';
@@ -20,10 +21,12 @@ import {
   type TlsOptions,
   tlsOptions,
 } from '../tls/tls-options.ts';
+import { warnOfClientProblem } from '../transport/default-callbacks.ts';
 import { type DialCredentials, dial } from '../transport/dial.ts';
 import { addressIn, addressOf, hostAndPort, isThisMachine } from '../transport/endpoint.ts';
 import type { PeerAddress } from '../transport/tcp-transport-options.ts';
-import { type Connection, checkSecret, type OpenConnection } from './protocol.ts';
+import type { ClientProblem } from './client-problems.ts';
+import { type Connection, checkSecret, type Fault, type OpenConnection } from './protocol.ts';
 import { RaftClient } from './raft-client.ts';
 import { socketConnection } from './socket-connection.ts';
 
@@ -47,6 +50,11 @@ export interface ConnectOptions {
   readonly id?: string | undefined;
   /** How long a call waits for a member that has a leader, in milliseconds. Default: 5,000. */
   readonly requestTimeoutMs?: number | undefined;
+  /**
+   * Called once for each misconfigured endpoint, and once if the client has reached no leader for five
+   * seconds. The client keeps trying. Default: a warning on stderr.
+   */
+  readonly onProblem?: ((problem: ClientProblem) => void) | undefined;
 }
 
 export interface DiallerOptions
@@ -62,6 +70,7 @@ const connectOptions: TypesOf<ConnectOptions> = {
   trustNetwork: 'flag',
   id: 'text',
   requestTimeoutMs: { least: 1, most: MAX_TIMER_MS / 2, whole: false },
+  onProblem: 'function',
 };
 
 const LOOKUP_TIMEOUT_MS = 2000;
@@ -72,10 +81,14 @@ const LOOKUP_TIMEOUT_MS = 2000;
  */
 export function connect(options: ConnectOptions): RaftClient {
   warnOfFailedAssertions();
-  return connectIn(systemClientEnvironment, options);
+  return connectIn(systemClientEnvironment, options, warnOfClientProblem);
 }
 
-export function connectIn(environment: ClientEnvironment, options: ConnectOptions): RaftClient {
+export function connectIn(
+  environment: ClientEnvironment,
+  options: ConnectOptions,
+  defaultOnProblem?: ConnectOptions['onProblem'],
+): RaftClient {
   validateOptions('connect', options, connectOptions);
   requireOptions('connect', options, ['endpoints'], "{ endpoints: ['10.0.0.1:2400', '10.0.0.2:2400'] }");
   const { secret, requestTimeoutMs = defaultRequestLimits.requestTimeoutMs } = options;
@@ -87,7 +100,15 @@ export function connectIn(environment: ClientEnvironment, options: ConnectOption
     );
   const { clock, random, network } = environment;
   const system = { clock, random, credential: environment.randomUUID() };
-  return new RaftClient({ ...system, id, ...diallersOf(network, options), secret, requestTimeoutMs });
+  const onProblem = guardedCallback('onProblem', options.onProblem ?? defaultOnProblem);
+  return new RaftClient({
+    ...system,
+    id,
+    ...diallersOf(network, options),
+    secret,
+    requestTimeoutMs,
+    onProblem,
+  });
 }
 
 /** How to dial each endpoint, and an address that a member has named. Throws InvalidOptionsError. */
@@ -196,10 +217,10 @@ function dialler(network: Network, address: PeerAddress, tls: DialCredentials | 
     };
     const open = (attempt: number): Connection => {
       const socket = dial(address, { ...options, attempt, onConnected });
-      const onClose = (reason: string, isDenied?: boolean) => {
+      const onClose = (reason: string, isDenied?: boolean, fault?: Fault) => {
         if (mayRetry && socket.errored && tls?.secrets?.mayRetry(attempt, socket.errored))
           current = open(attempt + 1);
-        else events.onClose(reason, isDenied);
+        else events.onClose(reason, isDenied, fault);
       };
       return socketConnection(socket, { ...events, onClose }, CLOSED, tls?.secrets);
     };

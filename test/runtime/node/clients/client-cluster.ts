@@ -130,7 +130,13 @@ export class ClientCluster extends NodeCluster {
   connect(id = 'client', options: Partial<RaftClientDependencies> & { members?: string[] } = {}): RaftClient {
     const endpoints = new Map((options.members ?? MEMBERS).map((member) => [member, this.dial(id, member)]));
     const random = () => this.#random.fraction();
-    const defaults = { clock: this.clock, random, secret: undefined, requestTimeoutMs: 5000 };
+    const defaults = {
+      clock: this.clock,
+      random,
+      secret: undefined,
+      requestTimeoutMs: 5000,
+      onProblem: () => {},
+    };
     const dialler = (address: string) => this.dial(id, address);
     return new RaftClient({ ...defaults, id, credential: id, endpoints, dialler, ...options });
   }

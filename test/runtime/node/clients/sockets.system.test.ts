@@ -43,7 +43,12 @@ async function member(clients: Partial<ClientPortOptions> = {}) {
     return node;
   };
   const client = (others: Partial<ConnectOptions> = {}) => {
-    const connected = connect({ endpoints: [listen], requestTimeoutMs: HUNG_MS, ...others });
+    const connected = connect({
+      endpoints: [listen],
+      requestTimeoutMs: HUNG_MS,
+      onProblem: () => {},
+      ...others,
+    });
     onTestFinished(() => connected.close());
     return connected;
   };
@@ -94,7 +99,7 @@ describe('with TLS', () => {
 
     expect(await read(client({ tls: { trustedCaFile }, secret: 'secret' }))).toBeUndefined();
     const distrusting = client({ tls: { trustedCaFile: otherCa }, secret: 'secret', requestTimeoutMs: 100 });
-    await expect.poll(() => read(distrusting).catch(String)).toMatch(/NoLeaderError.*certificate/);
+    await expect.poll(() => read(distrusting).catch(String)).toMatch(/MisconfigurationError.*certificate/);
   });
 });
 

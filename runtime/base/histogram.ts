@@ -29,8 +29,9 @@ export class Histogram {
   observe(seconds: number): void {
     this.#count += 1;
     this.#sum += seconds;
-    const at = this.#bounds.findIndex((bound) => seconds <= bound);
-    if (at >= 0) this.#counts[at] = (this.#counts[at] ?? 0) + 1;
+    let at = 0;
+    while (seconds > (this.#bounds[at] ?? Number.POSITIVE_INFINITY)) at += 1;
+    if (at < this.#counts.length) this.#counts[at] = (this.#counts[at] ?? 0) + 1;
   }
 
   get count(): number {

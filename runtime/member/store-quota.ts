@@ -61,6 +61,16 @@ export class StoreQuota {
     return dataBytes >= limits.bytes || indexBytes - historyBytes >= limits.indexBytes;
   }
 
+  /** The `dataBytes` at which the store is full. Many small entries fill the heap before the quota. */
+  get bytes(): number {
+    const { dataBytes, historyBytes, indexBytes } = this.#store;
+    const heapShare = (indexBytes - historyBytes) / this.#limits.indexBytes;
+    // A few entries say nothing about the ratio of keys to values.
+    return heapShare < 0.5
+      ? this.#limits.bytes
+      : Math.min(this.#limits.bytes, Math.floor(dataBytes / heapShare));
+  }
+
   /** Call after each command. Closing gaps copies values, so it waits until they exceed the quota. */
   limitGaps(): void {
     const store = this.#store;

@@ -51,6 +51,8 @@ export function decodeResult(bytes: Uint8Array): KvResult | undefined {
 const SHORT_PUT_BYTES = 10;
 /** In the result of a transaction, this flag follows the tag and the revision. */
 const SUCCEEDED_AT = 9;
+/** The same in the result of a call. */
+const IS_REFUSED_AT = 9;
 const scratch = new DataView(new ArrayBuffer(8));
 
 /** A fast path of {@link encodeResult} for a put without `prevKv`. */
@@ -77,6 +79,13 @@ export function encodeSwapResult(revision: number): Uint8Array {
 /** Reads the revision from the result of a transaction that has succeeded. Undefined for any other result. */
 export function revisionOfSuccess(result: Uint8Array): number | undefined {
   return result[0] === RESULT_TAG.txn && result[SUCCEEDED_AT] === 1 ? revisionIn(result) : undefined;
+}
+
+/** Reads, without decoding it, whether the result at `start` refuses a call. Undefined if it answers none. */
+export function callOutcomeIn(bytes: Uint8Array, start: number): 'done' | 'refused' | undefined {
+  if (bytes[start] === RESULT_TAG.refused) return 'refused';
+  if (bytes[start] !== RESULT_TAG.call) return undefined;
+  return bytes[start + IS_REFUSED_AT] === 1 ? 'refused' : 'done';
 }
 
 function revisionIn(result: Uint8Array): number {

@@ -8,6 +8,7 @@ import type { NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError } from '../base/errors.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
 import { openMap, type SharedMap } from '../member/maps/shared-map.ts';
+import { QuotaAlarm } from '../member/quota-alarm.ts';
 import type { RaftNode } from '../member/raft-node.ts';
 import { ReplicaSpace, type ReplicaUsage, type ShardOutlook } from './replica-space.ts';
 import { NoSpaceError } from './table-errors.ts';
@@ -37,6 +38,7 @@ export class HostSpace {
   readonly #host: RaftHost;
   readonly #directory: RaftNode;
   readonly #flags: SharedMap<true>;
+  readonly #alarm: QuotaAlarm;
   /** The hosts whose flag is set, as far as this host has applied the directory's log. */
   readonly #flagged = new Set<string>();
   /** The local replicas, by shard id. */
@@ -52,6 +54,8 @@ export class HostSpace {
     this.#host = host;
     this.#directory = directory;
     this.#flags = openMap(directory, 'full hosts');
+    const nextStep = 'Delete rows, add a host, or give this one more memory and a larger quotaBytes.';
+    this.#alarm = new QuotaAlarm(`The tables on ${host.id}`, nextStep, host.onProblem);
     void this.#watchFlags();
     this.#scheduleUpkeep();
   }
@@ -151,6 +155,7 @@ export class HostSpace {
       sum('totalBytes') > bytes + TIGHT_SHARE * allowance ||
       sum('heapBytes') > indexBytes + TIGHT_SHARE * heapAllowance;
     this.#isFull = this.#usedBytes >= this.quotaBytes * (this.#isFull ? RESUME_SHARE : 1);
+    this.#alarm.observe(this.#usedBytes, this.quotaBytes, this.#isFull);
     void this.#publish();
   }
 

@@ -49,3 +49,18 @@ export function decodeResults(bytes: Uint8Array): { outcome: Effect['outcome']; 
     value: line.slice(1),
   }));
 }
+
+const ZERO = '0'.charCodeAt(0);
+const LINE_END = '\n'.charCodeAt(0);
+
+/** Like `decodeResults` without the values, so that it allocates nothing for a call. */
+export function forEachOutcome(
+  bytes: Uint8Array,
+  visit: (outcome: Effect['outcome'], position: number) => void,
+): void {
+  let [start, position] = [0, 0];
+  for (let end = bytes.indexOf(LINE_END); end >= 0; end = bytes.indexOf(LINE_END, start)) {
+    visit(OUTCOMES[defined(bytes[start]) - ZERO] as Effect['outcome'], position++);
+    start = end + 1;
+  }
+}

@@ -4,8 +4,8 @@ import { clientPorts } from '../client-port/open-client-port.ts';
 import { counter, type Metric, metric } from './metric-text.ts';
 
 /** `member` is a node or a host. Empty if it has no client port. */
-export async function clientPortMetrics(member: object): Promise<readonly Metric[]> {
-  const status = await clientPorts.get(member)?.();
+export function clientPortMetrics(member: object): readonly Metric[] {
+  const status = clientPorts.get(member)?.();
   if (status === undefined) return [];
   const { connections, openCalls, unsentBytes, calls, failedCalls, disconnects } = status;
   return [

@@ -1,7 +1,7 @@
 /** The metrics of all groups of a host, for an application's `/metrics` endpoint. */
 
 import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
-import type { RaftHost } from '../../groups/raft-host.ts';
+import { type RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import { tablesOfHosts } from '../../tables/host-tables.ts';
 import { isUnderReplicated } from '../../tables/planner/problems.ts';
@@ -12,9 +12,9 @@ import { diskMetrics, metricsOf } from './node-metrics.ts';
 
 export interface HostMetricsOptions {
   /**
-   * The maximum number of groups that get per-group metrics. If more are open, leaderless groups are chosen
-   * first, then active ones, then quiesced ones. `raftchart_groups` always counts all groups. Default: 100,
-   * which gives about 3000 lines.
+   * The maximum number of groups that get per-group metrics. If more are open, that of the host's maps and
+   * typed machines is chosen first, then leaderless groups, active ones and quiesced ones. `raftchart_groups`
+   * always counts all groups. Default: 100, which gives about 3000 lines.
    */
   readonly maxGroups?: number;
 }
@@ -46,13 +46,11 @@ export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = 
   };
   const shown = groups
     .filter(({ state }) => state !== 'stopped')
-    .sort((one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state))
+    .sort((one, other) => rankOf(one) - rankOf(other))
     .slice(0, maxGroups);
-  const metrics = await Promise.all(
-    shown.map(async ({ name, node }) => labelled(name, await metricsOf(node))),
-  );
-  const clients = await clientPortMetrics(host);
-  return metricsText([count, ...tableMetrics(host), ...clients, diskMetrics(), ...joined(metrics.flat())]);
+  const metrics = shown.flatMap(({ name, node }) => labelled(name, metricsOf(node)));
+  const clients = clientPortMetrics(host);
+  return metricsText([count, ...tableMetrics(host), ...clients, diskMetrics(), ...joined(metrics)]);
 }
 
 /** The whole cluster as this host sees it. It sends no request, so it works during an outage. */
@@ -98,6 +96,11 @@ function tableMetrics(host: RaftHost): readonly Metric[] {
     ofHost('quota_bytes', 'The memory at which this host is full.', space.quotaBytes),
     ofHost('full', '1 while writes to the shards of this host are refused.', Number(space.isFull(host.id))),
   ];
+}
+
+/** The shared group comes first, or busy shards would hide the size of its store and its calls. */
+function rankOf({ name, state }: { readonly name: string; readonly state: GroupState }): number {
+  return name === SHARED_GROUP ? -1 : STATES.indexOf(state);
 }
 
 function stateOf(host: RaftHost, name: string, node: RaftNode): GroupState {

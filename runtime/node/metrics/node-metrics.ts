@@ -3,10 +3,12 @@
 import { statfs } from 'node:fs/promises';
 import { countsAsLearner } from '../../../generated/vocabulary.ts';
 import { defined } from '../../base/assert.ts';
+import type { RaftNode } from '../../member/raft-node.ts';
+import type { NodeStatus } from '../../raft/node-status.ts';
 import { diskSyncs } from '../system/disk-syncs.ts';
-import type { OpenedNode } from '../thread/opened-node.ts';
 import { clientPortMetrics } from './client-metrics.ts';
 import { histogramSamples, type Metric, metric, metricsText } from './metric-text.ts';
+import { storeMetrics } from './store-metrics.ts';
 
 type LogFigure = 'firstLogIndex' | 'lastLogIndex' | 'durableIndex' | 'snapshotIndex';
 type RequestFigure = 'commitIndex' | 'lastApplied' | 'openRequests' | 'uncommittedBytes';
@@ -143,18 +145,26 @@ export async function diskSpaceMetrics(dataDir: string | undefined): Promise<rea
   ];
 }
 
+/** The result of `openNode` or `openNodeInThread`. */
+interface MeasuredNode {
+  status(): NodeStatus | Promise<NodeStatus>;
+  isReachable(id: string): boolean;
+}
+
 /**
- * Returns metrics in the Prometheus text format 0.0.4, under the same names as the API server. The label
- * `member` is a server id. Rejects with NodeStoppedError after the node has stopped.
+ * Returns the metrics of docs/library/metrics.md in the Prometheus text format 0.0.4. Rejects with
+ * NodeStoppedError after the node has stopped.
  */
-export async function nodeMetrics(node: OpenedNode): Promise<string> {
-  return metricsText([...(await metricsOf(node)), ...(await clientPortMetrics(node)), diskMetrics()]);
+export async function nodeMetrics(node: MeasuredNode): Promise<string> {
+  const inThread = node as { metricsInThread?(): Promise<string> };
+  if (inThread.metricsInThread !== undefined) return await inThread.metricsInThread();
+  return metricsText([...metricsOf(node as RaftNode), ...clientPortMetrics(node), diskMetrics()]);
 }
 
 /** All metrics of a node except those of the disk, which it may share with others. */
-export async function metricsOf(node: OpenedNode): Promise<readonly Metric[]> {
+export function metricsOf(node: RaftNode): readonly Metric[] {
   const { id, leaderId, currentTerm, committedConfiguration, followers, machineVersion, ...status } =
-    await node.status();
+    node.status();
   const others = committedConfiguration.addresses.filter((member) => member.id !== id);
   const measured = {
     ...status,
@@ -181,6 +191,7 @@ export async function metricsOf(node: OpenedNode): Promise<readonly Metric[]> {
     fullDiskMetric(status),
     version,
     replays,
+    ...storeMetrics(node),
   ];
   if (status.machineBytes === undefined) return all;
   return [

@@ -5,7 +5,7 @@ import { NodeStoppedError } from '../../base/errors.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import { type BackUpProgress, backUp } from '../backup/back-up.ts';
 import { errorToSend } from '../base/sent-errors.ts';
-import { clientPorts } from '../client-port/open-client-port.ts';
+import { nodeMetrics } from '../metrics/node-metrics.ts';
 import { loadMachines, loadStateMachine } from '../open/load-machines.ts';
 import { openNode } from '../open/open-node.ts';
 import type { ApplicationThread, NodeThread, ThreadStart } from './thread-calls.ts';
@@ -66,7 +66,7 @@ const calls: NodeThread = {
   abortBackUp: (id) => backups.get(id)?.abort(),
   status: () => node().status(),
   isReady: () => node().isReady(),
-  clientPortStatus: async () => await clientPorts.get(node())?.(),
+  metrics: () => nodeMetrics(node()),
   trigger: (event) => node().trigger(event),
   stop: () => node().stop(),
   endJobs: async () => void (await node().endJobs()),

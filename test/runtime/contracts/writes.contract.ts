@@ -86,7 +86,7 @@ const OTHER_METHODS = new Map<{ name: string; prototype: object }, string>([
   [
     HostedNode,
     'start read readLocal reconfigure transferLeadership whileLeading leaders status isReady isReachable ' +
-      'trigger backUpInThread stop close',
+      'trigger metricsInThread backUpInThread stop close',
   ],
   [
     ClientSession,

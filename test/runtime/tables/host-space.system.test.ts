@@ -72,6 +72,22 @@ describe('a host at its quota', () => {
     expect(metrics).toContain('raftchart_table_host_full 1');
     expect(metrics).toContain('raftchart_table_host_quota_bytes 1048576');
     expect(metrics).toMatch(/raftchart_table_host_used_bytes \d{7}/);
+    expect(hosts.problems).toContainEqual(expect.stringMatching(/^storeFull: The tables on h1 use \d{7}/));
+  });
+
+  it('shows the store of its maps before any other group', async () => {
+    const hosts = await OpenedHosts.stopped({ quotaBytes: MEBIBYTE });
+    const host = await hosts.start('h1', hosts.peersOf('h1'));
+
+    await whenPossible(() => openMap(host, 'notes').set('a', 'x'.repeat(900_000)));
+
+    expect(host.status()).toEqual({ storeBytes: expect.closeTo(900_000, -5), quotaBytes: MEBIBYTE });
+    expect(await hostMetrics(host, { maxGroups: 1 })).toContain(
+      `etcd_server_quota_backend_bytes{group="raftchart/shared"} ${MEBIBYTE}`,
+    );
+    expect(hosts.problems).toContainEqual(
+      expect.stringMatching(/^storeNearlyFull: .*"raftchart\/shared" on h1/),
+    );
   });
 
   it('gives a shard away, and then accepts writes again', async () => {

@@ -83,7 +83,7 @@ export interface EtcdBackend {
   /** Checks the caller's access to a lease against the applied state, and returns any rejection. */
   refusalOfLease(caller: Caller, access: Access, lease: bigint): Rejection | undefined;
   /** Optional: further metrics for `/metrics`. */
-  metrics?(): Promise<readonly Metric[]>;
+  metrics?(): readonly Metric[] | Promise<readonly Metric[]>;
   /** Optional: the data directory. */
   readonly dataDir?: string;
   /** Optional: true if this server writes its name and client URLs to the store when it has started. */

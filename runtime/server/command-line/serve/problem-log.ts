@@ -12,6 +12,8 @@ const events: Partial<Readonly<Record<Kind, string>>> = {
   diskFull: 'diskProblem',
   diskHasRoom: 'diskProblem',
   slowDisk: 'diskProblem',
+  storeNearlyFull: 'machineProblem',
+  storeFull: 'machineProblem',
 };
 const levels: Partial<Readonly<Record<Kind, 'debug' | 'info'>>> = {
   slowStateMachine: 'debug',

@@ -63,6 +63,17 @@ describe('on nodes', () => {
     expect(nodes[0].status().raftchartVersion).toBe(packageVersion());
   });
 
+  it("shows each member's machineVersion during a deploy", async () => {
+    const { cluster, nodes, admin } = await withKeys('n1', 'n2', 'n3');
+    await nodes[0].stop();
+
+    await cluster.node('n1', { machineVersion: 2 });
+
+    await expect
+      .poll(async () => (await admin('status')).text)
+      .toMatch(/^Active machine version: 1\.$.*MACHINE VERSION\nn1 [^\n]* 2\nn2 [^\n]* 1\nn3 [^\n]* 1$/ms);
+  });
+
   it('replaces a dead member, and refuses to remove a live one meanwhile', async () => {
     const { cluster, nodes, admin, json } = await withKeys('n1', 'n2', 'n3');
     await nodes[0].stop();

@@ -11,3 +11,13 @@ it('status does not call the secrets sound if the member that responds cannot ch
     'No problems.',
   );
 });
+
+it('status shows no machine version if the member that responds does not tell any', () => {
+  const members = [{ id: 'n1', role: 'leader', address: 'n1:2380', isConnected: true, lag: 0 }] as const;
+  const told = { member: 'n1', raftchartVersion: '0.5.0', term: 1, leader: 'n1', storeBytes: 0 };
+
+  const text = statusLines({ ...told, members, problems: [] }).join('\n');
+
+  expect(text).toMatch(/^n1 .* 0 +-$/m);
+  expect(text).not.toContain('Active machine version');
+});

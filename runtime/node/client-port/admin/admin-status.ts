@@ -14,7 +14,7 @@ import type { History } from '../../cluster/history.ts';
 import { historyKeepers } from '../../data-directory/history-keeper.ts';
 import type { PlaintextFallback, TcpTransport } from '../../transport/tcp-transport.ts';
 import { actorProblems } from './actor-calls.ts';
-import { awaitedFoundersOf, healthOfMembers } from './member-health.ts';
+import { awaitedFoundersOf, healthOfMembers, versionsOfMembers } from './member-health.ts';
 
 export interface AdminTarget {
   readonly member: RaftNode | RaftHost;
@@ -38,6 +38,8 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
   readonly storeBytes: number;
   /** Only with a state machine on disk: its saved size on the member that has responded. */
   readonly machineBytes?: number | undefined;
+  /** The machine version that is active. Hosts and the previous release omit it, here and in `members`. */
+  readonly machineVersion?: number;
   readonly members: readonly {
     readonly id: string;
     readonly role: 'leader' | 'follower' | 'learner';
@@ -45,6 +47,8 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
     readonly isConnected: boolean;
     /** The leader's entries that the member lacks. Null unless the leader has responded. */
     readonly lag: number | null;
+    /** The member's option of that name. Null if it does not respond. */
+    readonly machineVersion?: number | null;
   }[];
   readonly problems: readonly string[];
 }
@@ -84,12 +88,17 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
     const { hosts, tables, isSettled, problems } = await clusterStatus(member, { withOwnGroups: true });
     return { ...statusOf(node), hosts, tables, isSettled, problems: [...problems, ...ofStore] };
   }
-  const health = await healthOfMembers(node);
+  const [health, versions] = await Promise.all([healthOfMembers(node), versionsOfMembers(node)]);
   // A member that has connected meanwhile was not asked, so nothing shows that it is healthy.
   const status = statusOf(node, (id) => health.has(id));
   const ofMembers = memberProblems(status, health, rejections, awaitedFoundersOf(node));
   const problems = [...ofStore, ...ofMembers, growProblem(node)];
-  return { ...status, problems: problems.filter((problem) => problem !== false) };
+  return {
+    ...status,
+    machineVersion: node.status().machineVersion,
+    members: status.members.map((each) => ({ ...each, machineVersion: versions.get(each.id) ?? null })),
+    problems: problems.filter((problem) => problem !== false),
+  };
 }
 
 const FULL =

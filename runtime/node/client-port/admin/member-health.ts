@@ -4,6 +4,7 @@ import { membersOf, type NodeId } from '../../../../generated/vocabulary.ts';
 import type { HealthProblem } from '../../../member/health.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
 import { fromJson, toJson } from '../../base/json.ts';
+import { encodeVersionMessage, supportedVersionOf } from '../../data-directory/versions/version-messages.ts';
 
 type QueryPeer = (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
 
@@ -19,12 +20,27 @@ export function answerHealthQuery(node: RaftNode, query: Uint8Array): Uint8Array
 
 /** The problem of `node` and of each connected member, or null for a healthy one. */
 export async function healthOfMembers(node: RaftNode): Promise<ReadonlyMap<string, HealthProblem | null>> {
-  const connected = membersOf(node.status().configuration).filter(
-    (id) => id !== node.id && node.isReachable(id),
+  const others = await Promise.all(
+    connectedTo(node).map(async (id) => [id, await problemOf(node, id)] as const),
   );
-  const others = await Promise.all(connected.map(async (id) => [id, await problemOf(node, id)] as const));
   return new Map([[node.id, node.healthProblem], ...others]);
 }
+
+/** The option `machineVersion` of `node` and of each connected member, or null for a silent one. */
+export async function versionsOfMembers(node: RaftNode): Promise<ReadonlyMap<string, number | null>> {
+  const query = encodeVersionMessage({ ask: 'machineVersion' });
+  const versionOf = async (id: NodeId) => {
+    const response = peerQueries.get(node)?.(id, query, QUERY_TIMEOUT_MS);
+    return [id, (response && (await supportedVersionOf(response)).supported) || null] as const;
+  };
+  return new Map([
+    [node.id, node.supportedVersion],
+    ...(await Promise.all(connectedTo(node).map(versionOf))),
+  ]);
+}
+
+const connectedTo = (node: RaftNode): readonly NodeId[] =>
+  membersOf(node.status().configuration).filter((id) => id !== node.id && node.isReachable(id));
 
 /** The founders that a new cluster waits for. Undefined if that is not why the node has no leader. */
 export function awaitedFoundersOf(node: RaftNode): readonly string[] | undefined {

@@ -51,6 +51,7 @@ interface SaveScheduleDependencies {
     'id' | 'storage' | 'transport' | 'clock' | 'timers' | 'onProblem'
   >;
   readonly machine: { readonly replayMs: number };
+  readonly jobs: { readonly isRunning: boolean };
   readonly snapshots: Pick<SnapshotCoordinator, 'isTaking' | 'read'>;
   /** Delivers an event to the core. */
   readonly onEvent: (event: CompactionRequested | SaveStageChanged) => void;
@@ -92,13 +93,17 @@ export class SaveSchedule {
     const isFull = server.snapshot !== null && settings.storage.thinBytes === undefined;
     const isAwaited = this.#backups.size > 0 && [...this.#backups].some((backup) => !this.#isCovered(backup));
     const isDue = (share >= DUE_SHARE || isFull || isAwaited) && snapshotIsPossible(server);
-    // Less work does not count, because some of the cost of a save is fixed.
-    const bytes = Math.max(share, DUE_SHARE) * defined(settings.storage.machineFiles).maxUnsavedBytes;
-    this.#endTransfers(isDue && this.#stages.willBeLong(bytes));
+    const work = {
+      commandBytes: this.#unsaved.bytes,
+      // Less work does not count, because some of the cost of a save is fixed.
+      bytes: Math.max(share, DUE_SHARE) * defined(settings.storage.machineFiles).maxUnsavedBytes,
+      isForBackupBesideJob: isAwaited && this.#dependencies.jobs.isRunning,
+    };
+    this.#endTransfers(isDue && this.#stages.willBeLong(work));
     this.#watchTransfers(isDue);
     const isWanted = isDue && settings.clock.nowMs() >= this.#retryAtMs;
     const isDelayed = isWanted && this.isPinned;
-    const stage = this.#stages.advance(isWanted && !isDelayed, bytes);
+    const stage = this.#stages.advance(isWanted && !isDelayed, work);
     // The step for this event calls `observe` again.
     if (stage !== server.saveStage) return onEvent({ type: 'SaveStageChanged', stage });
     if (isDelayed) return this.#reportDelay(share);

@@ -11,27 +11,48 @@ import type { RaftNodeSettings } from '../raft-node-options.ts';
 
 /** With the transfer of leadership that follows, the pause stays below a second. */
 const LONG_SAVE_MS = 600;
-/** The assumed speed for work beyond that of the last save. */
+/**
+ * A handover would end the leader's job. If that job takes the backup, the next leader's would take another,
+ * and so on. So the save for a backup then counts as long only when the locks of others are at risk.
+ */
+const LONG_BACKUP_SAVE_MS = 3000;
+/** The assumed speed for commands beyond those of the last save. */
 const SAVE_BYTES_PER_MS = 100_000;
-/** The longest wait for a successor. It bounds the unsaved work. */
+/**
+ * The longest wait for a successor, and the most work that it may add to the save. Under full load none
+ * comes, because followers that stop to save catch up only while the leader does so too.
+ */
 const MAX_WAIT_MS = 30_000;
+const MAX_WAIT_BYTES = 16 * 1024 * 1024;
 /** The time between a long save and the next, in which the server can take over from a leader that waits. */
 const REST_MS = 2000;
 /** A follower learns the commit index from one heartbeat, and reports its save at the next. */
 const REPORT_HEARTBEATS = 3;
 
+/** What a save has to write. */
+export interface UnsavedWork {
+  /** The size of the commands. */
+  readonly commandBytes: number;
+  /** Also counts the time of applying them, and the fixed cost of a save. */
+  readonly bytes: number;
+  readonly isForBackupBesideJob: boolean;
+}
+
+/** When a save became due, and its work then. */
+type Due = { readonly atMs: number; readonly bytes: number };
+
 type Stage =
   | { readonly name: 'idle' }
-  | { readonly name: 'due'; readonly dueMs: number }
-  | { readonly name: 'preparing'; readonly dueMs: number; readonly sinceMs: number; readonly index: number }
-  | { readonly name: 'saving'; readonly sinceMs: number; readonly bytes: number };
+  | { readonly name: 'due'; readonly due: Due }
+  | { readonly name: 'preparing'; readonly due: Due; readonly sinceMs: number; readonly index: number }
+  | { readonly name: 'saving'; readonly sinceMs: number; readonly work: UnsavedWork };
 
 export class SaveStages {
   readonly #server: ServerState;
   readonly #settings: Pick<RaftNodeSettings, 'clock' | 'timers'>;
   #stage: Stage = { name: 'idle' };
   /** The latest save since the start: its work, and its duration. */
-  #last = { bytes: 0, tookMs: 0 };
+  #last = { commandBytes: 0, bytes: 1, tookMs: 0 };
   #restsUntilMs = Number.NEGATIVE_INFINITY;
   /** When the server last knew no leader. A new leader has no reports from before. */
   #leaderlessMs = Number.NEGATIVE_INFINITY;
@@ -47,51 +68,54 @@ export class SaveStages {
     return saveMayBegin(this.#server, this.#stage.index, waitedMs / LONG_SAVE_MS);
   }
 
-  /** Whether a save of so much work is expected to be long. */
-  willBeLong(bytes: number): boolean {
+  /** Errs towards short, because a wrong guess would change the leader, and a long save is noticed anyway. */
+  willBeLong(work: UnsavedWork): boolean {
     const last = this.#last;
-    const expectedMs =
-      bytes < last.bytes
-        ? (last.tookMs * bytes) / last.bytes
-        : last.tookMs + (bytes - last.bytes) / SAVE_BYTES_PER_MS;
-    return expectedMs >= LONG_SAVE_MS;
+    const moreMs = Math.max(0, work.commandBytes - last.commandBytes) / SAVE_BYTES_PER_MS;
+    return last.tookMs * Math.min(1, work.bytes / last.bytes) + moreMs >= longMsOf(work);
   }
 
   /** Call this when the server has a newer snapshot, before `advance`. */
   noteSaved(): void {
     if (this.#stage.name !== 'saving') return;
     const nowMs = this.#settings.clock.nowMs();
-    this.#last = { bytes: this.#stage.bytes, tookMs: nowMs - this.#stage.sinceMs };
-    if (this.#isLate(this.#stage)) this.#restsUntilMs = nowMs + REST_MS;
+    this.#last = { ...this.#stage.work, tookMs: nowMs - this.#stage.sinceMs };
+    if (this.#last.tookMs >= LONG_SAVE_MS) this.#restsUntilMs = nowMs + REST_MS;
     this.#stage = { name: 'idle' };
   }
 
-  /** Call this after each step, with the unsaved work. Returns the stage that the core should know. */
-  advance(isDue: boolean, bytes: number): SaveStage {
-    const stage = this.#next(isDue, bytes);
+  /** Call this after each step. Returns the stage that the core should know. */
+  advance(isDue: boolean, work: UnsavedWork): SaveStage {
+    const stage = this.#next(isDue, work);
     this.#stage = stage;
     if (stage.name === 'idle' || stage.name === 'due') return 'none';
-    return this.willBeLong(bytes) || (stage.name === 'saving' && this.#isLate(stage)) ? 'long' : 'short';
+    const isLate = stage.name === 'saving' && this.#settings.clock.nowMs() - stage.sinceMs >= longMsOf(work);
+    return isLate || this.willBeLong(work) ? 'long' : 'short';
   }
 
-  #next(isDue: boolean, bytes: number): Stage {
+  #next(isDue: boolean, work: UnsavedWork): Stage {
     const [server, stage, { clock, timers }] = [this.#server, this.#stage, this.#settings];
     if (server.takingSnapshot !== null)
-      return stage.name === 'saving' ? stage : { name: 'saving', sinceMs: clock.nowMs(), bytes };
+      return stage.name === 'saving' ? stage : { name: 'saving', sinceMs: clock.nowMs(), work };
     if (!isDue) return stage.name === 'idle' ? stage : { name: 'idle' };
     const nowMs = clock.nowMs();
     if (server.leaderId === null) this.#leaderlessMs = nowMs;
     if (nowMs < this.#restsUntilMs) return { name: 'idle' };
-    const dueMs = 'dueMs' in stage ? stage.dueMs : nowMs;
-    const reportedMs = Math.max(dueMs, this.#leaderlessMs) + REPORT_HEARTBEATS * timers.heartbeatIntervalMs;
-    if (nowMs - dueMs < MAX_WAIT_MS && saveShouldWait(server, nowMs >= reportedMs))
-      return { name: 'due', dueMs };
+    const due = 'due' in stage ? stage.due : { atMs: nowMs, bytes: work.bytes };
+    const reportedMs =
+      Math.max(due.atMs, this.#leaderlessMs) + REPORT_HEARTBEATS * timers.heartbeatIntervalMs;
+    if (this.#mayWait(due, work) && saveShouldWait(server, nowMs >= reportedMs)) return { name: 'due', due };
     return stage.name === 'preparing'
       ? stage
-      : { name: 'preparing', dueMs, sinceMs: nowMs, index: lastLogIndex(server) };
+      : { name: 'preparing', due, sinceMs: nowMs, index: lastLogIndex(server) };
   }
 
-  #isLate({ sinceMs }: { readonly sinceMs: number }): boolean {
-    return this.#settings.clock.nowMs() - sinceMs >= LONG_SAVE_MS;
+  /** The wait must not turn a short save into a long one, even if its time grows with all the work. */
+  #mayWait(due: Due, { bytes }: UnsavedWork): boolean {
+    const { tookMs, bytes: lastBytes } = this.#last;
+    if (tookMs < LONG_SAVE_MS && (tookMs * bytes) / lastBytes >= LONG_SAVE_MS * 0.75) return false;
+    return this.#settings.clock.nowMs() - due.atMs < MAX_WAIT_MS && bytes - due.bytes < MAX_WAIT_BYTES;
   }
 }
+
+const longMsOf = (work: UnsavedWork) => (work.isForBackupBesideJob ? LONG_BACKUP_SAVE_MS : LONG_SAVE_MS);

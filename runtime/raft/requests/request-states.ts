@@ -247,6 +247,13 @@ export function errorBeforeStart(server: ServerState | undefined, kind: RequestK
   );
 }
 
+export const errorDuringSave = (): RaftError =>
+  new RequestTimeoutError(
+    'Nothing was proposed: the leader is saving its state machine, and no other voter can take over. Check ' +
+      'its disk and the other members, then try again.',
+    'refused',
+  );
+
 export const awaitedHostsText = (hosts: readonly string[]) =>
   'A new group gets its first leader once a majority of the hosts has confirmed that its name is free, and ' +
   `${hosts.join(', ') || 'this host'} has not. Start it, and check its disk space. If it is gone for good, call ` +

@@ -10,7 +10,7 @@ import { VirtualHosts } from './virtual-hosts.ts';
 
 const NAMES = ['h1', 'h2', 'h3'];
 const LARGE = 'x'.repeat(20_000);
-/** The second for which a job waits for unknown writes, and a handover. */
+/** The second for which a job waits for other writes, and a handover. */
 const PROMPT_MS = 1500;
 const nothing = () => {};
 
@@ -89,7 +89,7 @@ describe.each(Object.entries(holders))('the next holder of the %s', (_, hold) =>
     expect(await afterJob(lagging, () => write(lagging), nothing)).toEqual(['waiting', 'begun']);
   });
 
-  it('does not wait for the write of another job', async () => {
+  it('waits only briefly for the write of another job', async () => {
     const lagging = await openLagging();
     let write = nothing;
     const other = () => new Promise<void>((resolve) => (write = resolve)).then(() => writers.map(lagging));

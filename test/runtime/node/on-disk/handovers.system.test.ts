@@ -1,6 +1,7 @@
 /** When a leader hands over for a save, and when it does not. A tick is a millisecond. */
 
 import { expect, it } from 'vitest';
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { ADD, SavedCounter } from './saved-counter.ts';
 import { beforeTransfer, cluster, FILE_BYTES, MAX_UNSAVED } from './saving-cluster.ts';
@@ -93,4 +94,46 @@ it('the long save after a transfer waits until the follower needs no second one'
 
   expect(n3.counter).toMatchObject({ count: n1.counter.count, receivedBytes: FILE_BYTES });
   expect(n1.counter.file.count).toBe(n1.counter.count);
+});
+
+it('a leader does not wait for a successor until its short save would be long', async () => {
+  const started = await cluster();
+  const { n1, n2, n3 } = started;
+  n1.slowDown(200);
+  await writeFor(started, n1.node, 2000);
+  for (const { counter } of [n2, n3]) counter.save = () => new Promise(() => {});
+
+  await writeFor(started, n1.node, 6000);
+
+  expect(n1.counter.count - n1.counter.file.count).toBeLessThan(MAX_UNSAVED / 2);
+});
+
+it('a write to a map waits for a save of 8 s from which no other voter can take over', async () => {
+  const { n1, n2, n3, pass, finish, add } = await cluster();
+  const map = openMap(n1.node, 'map');
+  await finish(map.set('key', 1));
+  for (const member of [n2, n3]) member.slowDown(60_000);
+  n1.slowDown(8000);
+  await add(MAX_UNSAVED / 4);
+  await pass(30_500);
+
+  const writes = await finish(Promise.allSettled([map.set('key', 2), n1.node.propose(ADD)]));
+
+  const refusal = { outcome: 'refused', message: expect.stringContaining('the leader is saving') };
+  expect(writes).toMatchObject([{ status: 'fulfilled' }, { reason: refusal }]);
+});
+
+it('a leader job keeps its leadership while it takes a backup whose save lasts a second', async () => {
+  const { n1, finish, add } = await cluster();
+  await add(1);
+  n1.slowDown(1000);
+
+  const backingUp = n1.node.whileLeading(async ({ signal }) => {
+    (await n1.node.captureState()).source.close();
+    expect(signal.aborted).toBe(false);
+  });
+
+  const { currentTerm } = n1.node;
+  await finish(backingUp);
+  expect(n1.node.currentTerm).toBe(currentTerm);
 });

@@ -84,7 +84,7 @@ const USE_A_VALUE = 'Use a constant or a value from the request, also instead of
 
 function varies(name: string): string {
   if (/^(match|bm25|highlight|snippet|offsets|matchinfo)$/.test(name))
-    return `${name}() works only in a query. In a command, search an FTS5 table with FROM table('text').`;
+    return `${name}() works only in a query. In a command, search FTS5 with FROM table('text'), without rank.`;
   const advice = /rowid|changes/.test(name) ? 'Use RETURNING.' : USE_A_VALUE;
   return `${name}() is not deterministic, so members could differ. ${advice}`;
 }

@@ -237,20 +237,18 @@ class CountedStatement {
     const columnsOf = (list: string) => this.#columns(`SELECT ${list} FROM ${text}`, scope);
     const isJoined = sources.length > 1;
     const isRecursive = scope.defining.includes(unquote(name.word));
-    // SQLite may turn a subquery of a table into a join, above all after EXISTS.
-    const mayBeJoined = isJoined || scope.after === 'EXISTS' || !this.#isStored;
-    if (!mayBeJoined && !isRecursive) return 'raft_step()';
     // `coalesce` names a column, but never reads it.
     if (isFunction) return `coalesce(raft_step(), ${alias}."_rowid_")`;
     if (columnsOf('_rowid_') !== null) return `raft_row(${alias}."_rowid_")`;
     const found = columnsOf('*') ?? [];
     const all = found.map(({ name }) => name);
-    if (all.length === 0 && isJoined)
+    if (all.length === 0 && (isJoined || isRecursive))
       throw new Error(
-        `Refused: cannot count the rows of ${text}. In a join, a table ` +
+        `Refused: cannot count the rows of ${text}. In a join or recursion, a table ` +
           'must exist, and a subquery must have a named column, and must not refer to an outer query.',
       );
-    const columns = this.#isStored ? neededColumns(loops, alias, found) : all;
+    // SQLite computes only the columns that are named, so naming others could cause errors and work.
+    const columns = isRecursive && !this.#isStored ? all : neededColumns(loops, alias, found);
     // The values of a recursion can grow with each row.
     if (isRecursive) return stepWithBytes(alias, columns);
     // SQLite tests first what an index covers, and every index covers the key.
@@ -294,7 +292,7 @@ const inScope = (query: string, { withs }: Scope) =>
   withs.reduceRight((inner, clause) => `${clause} SELECT * FROM (${inner})`, query);
 
 /**
- * The columns that a stored step names: those that its query names anyway. One more is needed if all of them
+ * The columns that a step names: those that its query names anyway. One more is needed if all of them
  * may be constant, because SQLite would test such a step outside the loop.
  */
 function neededColumns({ tokens, sources }: Loops, alias: string, columns: Column[]): string[] {
@@ -329,7 +327,8 @@ export function dryRunOf(text: string, db: DatabaseSync): string | null {
   const head = words[0] === 'CREATE' ? words.indexOf('TABLE') : words.indexOf('INTO');
   const start = words.findIndex((word, at) => at > head + 1 && /^(SELECT|VALUES|WITH)$/.test(word));
   const isAfter = (word: string, at: number) =>
-    at > start && (/^(RETURNING|;)$/.test(word) || (word === 'ON' && words[at + 1] === 'CONFLICT'));
+    at > start &&
+    (/^(RETURNING|;)$/.test(word) || /^ON CONFLICT (\(|DO)$/.test(words.slice(at, at + 3).join(' ')));
   const query = tokens.slice(start, [...words, ';'].findIndex(isAfter));
   if (head === -1 || start === -1 || !query.some(({ word }) => word === 'FROM')) return null;
   // With IF NOT EXISTS, the query of a table that exists does not run.

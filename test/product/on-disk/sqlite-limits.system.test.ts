@@ -137,6 +137,15 @@ it('a recursion without end is refused in a command and in a query, and the next
   expect(names()).toEqual(['Ann']);
 });
 
+it('the rows that a view rejects are counted in the inner loop of a join', async () => {
+  const { apply } = await open();
+  apply('CREATE TABLE n (i, j)', `${ENDLESS} INSERT INTO n SELECT i, i FROM r LIMIT 200`);
+  apply('CREATE VIEW few AS SELECT * FROM n WHERE j > 199');
+
+  const join = 'SELECT count(*) FROM n CROSS JOIN few ON abs(few.i) = abs(n.i)';
+  expect(apply(SPEND, join).error).toMatch(TOO_MANY_STEPS);
+});
+
 it('triggers that fire each other are counted, although they have no loop and write no row', async () => {
   const { apply } = await open();
   const trigger = (at: number) =>
@@ -176,6 +185,10 @@ it.each([
   [`${ENDLESS} SELECT printf('%.*c', 1e6, 'x') FROM r LIMIT 100`, 'Read it in pages'],
   ['SELECT * FROM accounts, (accounts a JOIN accounts b)', 'a join in parentheses'],
   ['SELECT (SELECT 1 FROM accounts, (SELECT a.name)) FROM accounts a', 'cannot count the rows'],
+  [
+    'SELECT (WITH RECURSIVE p(x) AS (SELECT a.name UNION ALL SELECT x || x FROM p) SELECT max(x) FROM p) FROM accounts a',
+    'cannot count the rows',
+  ],
   ['SELECT 1 FROM accounts a, accounts b FULL JOIN transfers ON 1', 'the earlier joins need ON'],
   [`SELECT ${'('.repeat(200)}1${')'.repeat(200)}`, 'nest fewer'],
 ])('a statement that is too large, or cannot be counted, is refused: %#', async (text, advice) => {

@@ -1,3 +1,4 @@
+/// <reference types="node" preserve="true" />
 /** raftchart/testing: a cluster in memory, for the tests of programs. See docs/library/testing.md. */
 
 export {

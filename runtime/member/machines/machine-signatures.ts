@@ -80,7 +80,7 @@ export type RemoteCalls<Direct> = {
 };
 
 /** With an optional parameter instead of the overload, `ids.map(commands.finish)` would not compile. */
-interface RemoteCall<Arguments extends unknown[], Result> {
+export interface RemoteCall<Arguments extends unknown[], Result> {
   (argument: Arguments[0], options: CallOptions | undefined): Promise<Result>;
   (...argument: Arguments): Promise<Result>;
 }

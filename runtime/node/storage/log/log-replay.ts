@@ -69,7 +69,7 @@ export interface ReplaySettings {
   readonly onEntry?: ((entry: LogEntry, command: Uint8Array) => void) | undefined;
 }
 
-interface LogGap {
+export interface LogGap {
   /** The index of the first entry after the gap. */
   readonly nextIndex: number;
   /** Describes the file that was cut short there; null if the gap has another cause. */

@@ -1,11 +1,14 @@
-/** The TypeScript in the documents compiles as it stands. Programs that need no other machine also run. */
+/**
+ * The TypeScript in the documents works as a new user has it: with the installed package, the settings of
+ * `tsc --init`, and the oldest supported Node.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import { repository } from '../../../tools/build/repository.ts';
@@ -14,28 +17,126 @@ import { TestProcess } from '../../setup/test-process.ts';
 import { repositoryFiles } from '../../tidy/source-file.ts';
 import { pollPause } from '../server/eventually.ts';
 import { compilePrograms, programsIn } from './documented-programs.ts';
-import { linkPackage } from './packed-package.ts';
+import { installCompiled, linkPackage, oldestNode } from './packed-package.ts';
+import { reachableValues } from './reachable-values.ts';
+import { entryPoints } from './typescript-programs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftchart-documents-'));
 const programs = repositoryFiles(repository, /\.md$/).flatMap(programsIn);
-let errors = '';
+const { program: node, major } = oldestNode();
+const secrets = {
+  PEER_SECRET: 'the secret of the peers',
+  CLIENT_SECRET: 'the secret of the clients',
+  ADMIN_SECRET: 'the secret of the operators',
+};
+let errors: readonly string[] = [];
 
 beforeAll(() => {
-  linkPackage(folder, 'raftchart', '..');
+  installCompiled(folder);
   const withNode = programs.find(({ text }) => text.includes('const node = '));
-  const mistake = { path: 'mistake.ts', text: `${withNode?.text}\nnode.unknown();` };
-  errors = compilePrograms(folder, [...programs, mistake]);
+  const text = `${withNode?.text}\nnode.unknown();\nawait using disposed = node;`;
+  const all = [...programs, reachableValues, { path: 'mistake.ts', text }];
+  errors = compilePrograms(folder, all)
+    .split(/\n(?! )/)
+    .filter(Boolean);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const errorsIn = (path: string) => errors.split('\n').filter((line) => line.startsWith(`${path}(`));
+const errorsIn = (path: string) => errors.filter((error) => error.startsWith(`${path}(`));
+const compiled = (path: string) => join(folder, path.replace(/ts$/, 'js'));
+const library = (name: string) => `docs/library/${name}`;
 
-it.each(programs)('$path compiles with the documented flags', ({ path }) => {
+/**
+ * Starts an example in an empty directory. Its cluster is reduced to the first member, which gets `port` for
+ * its peers and the next one for its clients, on loopback.
+ */
+function start(path: string, port: number, variables: Readonly<Record<string, string>> = {}): TestProcess {
+  const code = readFileSync(compiled(path), 'utf8')
+    .replaceAll(/\b(peers(?::| =) \{ \w+: )'.*?\}/g, `$1'127.0.0.1:${port}' }`)
+    .replaceAll(/\b(listen: |endpoints: \[)['`][^\]}]*?(\$\{id\}`)?(?= \}|\])/g, `$1'127.0.0.1:${port + 1}'`);
+  const copy = compiled(path).replace(/js$/, `${port}.js`);
+  writeFileSync(copy, code);
+  const env = { ...process.env, ...secrets, ...variables };
+  return new TestProcess([node, copy], { cwd: newDirectory(), env });
+}
+
+it.each(programs)('$path compiles with the settings of tsc --init', ({ path }) => {
   expect(errorsIn(path)).toEqual([]);
 });
 
-it('an error in an example is found', () => {
-  expect(errorsIn('mistake.ts')).toEqual([expect.stringContaining("'unknown' does not exist")]);
+it('an error in an example is found, and the compiler reports nothing else', () => {
+  expect(errors).toEqual([expect.stringMatching(/^mistake.ts.*'unknown' does not exist/)]);
+});
+
+it('a program can export any value that it gets from the package, without a type annotation', () => {
+  const declarations = readFileSync(join(folder, 'reachable-values.d.ts'), 'utf8');
+
+  expect(errorsIn(reachableValues.path)).toEqual([]);
+  for (const name of ['Lock', 'RemoteCall', 'Table', 'ActorWorker', 'RaftClient', 'TestCluster'])
+    expect(declarations).toMatch(new RegExp(`\\.${name}\\b`));
+});
+
+// `tsc --init` loads no global types, and above, one example loads them for all.
+it("each entry point but the portable one loads Node's types, and examples that use Node import one", () => {
+  const typesOf = (name: string) =>
+    join(folder, `node_modules/raftchart/dist/runtime/entry-points/${name}.d.ts`);
+  const loadsTypes = (path: string) => readFileSync(typesOf(basename(path)), 'utf8').includes('types="node"');
+  const usingNode = programs.filter(({ text }) => /from 'node:|\bprocess\.|\bBuffer\b/.test(text));
+
+  expect(entryPoints.filter((path) => !loadsTypes(path))).toEqual(['raftchart']);
+  expect(usingNode.filter(({ text }) => !text.includes("from 'raftchart/"))).toEqual([]);
+});
+
+const { engines } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+
+it.skipIf(!engines.node.startsWith(`^${major}.`))('the oldest supported Node parses every example', () => {
+  const script = `
+    for (const path of process.argv.slice(1))
+      try { new vm.SourceTextModule(fs.readFileSync(path, 'utf8')); } catch { console.log(path); }`;
+  const paths = [...programs.map(({ path }) => path), 'mistake.ts'].map(compiled);
+
+  const { stdout } = spawnSync(node, ['--experimental-vm-modules', '--eval', script, ...paths]);
+
+  expect(stdout.toString()).toBe(`${compiled('mistake.ts')}\n`);
+});
+
+/** The programs that end by themselves, with their output. */
+const finite = [
+  [library('README.md.ts'), 'true\n'],
+  [library('assembled.ts'), ''],
+  [library('testing.md.ts'), ''],
+  ['tools/trace/README.md.ts', ''],
+] as const;
+
+/** The programs that keep running: members, each with its clients, and what the last one prints. */
+const services = [
+  [[library('member.ts')], '8 8'],
+  [[library('queue-member.ts'), library('queue-worker.ts')], 'sending welcome-ann to ann@example.com'],
+  [[library('shop-member.ts'), library('worker.ts')], 'paying with fencing token'],
+  [[library('shop-member.ts'), library('billing.ts')], 'billing with fencing token'],
+  [[library('leader-election.md.ts')], 'working with fencing token'],
+  [[library('maps.md.ts')], "ann { items: [ 'pear', 'plum' ] }"],
+  [[library('tables.md.ts')], "2026-12-21/0007 { items: [ 'pear' ] }"],
+] as const;
+
+it('the examples that end by themselves run', async () => {
+  const port = await freePortRun(finite.length);
+
+  const printed = await Promise.all(finite.map(([path], index) => start(path, port + index).succeeded()));
+
+  expect(printed).toEqual(finite.map(([, output]) => output));
+});
+
+it('the examples of members and their clients run', async () => {
+  const port = await freePortRun(2 * services.length);
+
+  const running = services.map(async ([paths, output], index) => {
+    const processes = paths.map((path) => start(path, port + 2 * index));
+    await processes.at(-1)?.prints(output);
+    return processes.every(({ isRunning }) => isRunning);
+  });
+
+  expect(await Promise.all(running)).not.toContain(false);
 });
 
 it.each([
@@ -43,14 +144,10 @@ it.each([
   ['order', 1],
   ['queue', 1],
 ])('the example %s.test.ts passes without a network', (name, count) => {
-  const { status, stdout } = spawnSync(
-    process.execPath,
-    ['--test-reporter=tap', `docs/library/${name}.test.js`],
-    {
-      cwd: folder,
-      encoding: 'utf8',
-    },
-  );
+  const { status, stdout } = spawnSync(node, ['--test-reporter=tap', `docs/library/${name}.test.js`], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
 
   expect(stdout).toContain(`# pass ${count}`);
   expect(status).toBe(0);
@@ -58,8 +155,7 @@ it.each([
 
 it("the README's example runs as it stands, and finds its data in a second run", () => {
   const { path = '' } = programs.find(({ text }) => text.includes("name: 'seats'")) ?? {};
-  const run = () =>
-    spawnSync(process.execPath, [path.replace(/ts$/, 'js')], { cwd: folder, encoding: 'utf8' });
+  const run = () => spawnSync(node, [path.replace(/ts$/, 'js')], { cwd: folder, encoding: 'utf8' });
 
   expect([run(), run()]).toMatchObject([
     { status: 0, stdout: 'Ann\n' },
@@ -74,7 +170,7 @@ it('the example of a service is ready, has metrics, and ends at SIGTERM while a 
     .replace('9090', `${port + 1}, '127.0.0.1'`);
   writeFileSync(join(folder, 'service.js'), code);
   const env = { ...process.env, PEER_SECRET: 'the secret of the peers' };
-  const service = new TestProcess([process.execPath, 'service.js'], { cwd: folder, env, stdio: 'inherit' });
+  const service = new TestProcess([node, 'service.js'], { cwd: folder, env, stdio: 'inherit' });
   const get = (path: string) => fetch(`http://127.0.0.1:${port + 1}${path}`).catch(() => undefined);
 
   while (service.isRunning && !(await get('/readyz'))?.ok) await pollPause();
@@ -100,7 +196,7 @@ it('the example of a durable actor charges once, survives SIGKILL, and ends when
 
   let printed = '';
   for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
-    const shop = new TestProcess([process.execPath, 'one-shop.js'], { cwd: join(folder, 'docs/library') });
+    const shop = new TestProcess([node, 'one-shop.js'], { cwd: join(folder, 'docs/library') });
     await shop.until(() => shop.stdout.includes('isCharged: true'));
     expect((await shop.end(signal)).code).toBe(signal === 'SIGTERM' ? 0 : null);
     printed += shop.stdout;
@@ -109,6 +205,7 @@ it('the example of a durable actor charges once, survives SIGKILL, and ends when
   expect(printed.match(/^charge 500 key \w{32}$/gm)).toHaveLength(1);
 });
 
+// The manual says that this example needs Node 24, which is the one that runs this tier.
 it('the bank on SQLite rolls back a refused transfer, and finds its data in a second run', async () => {
   const port = await freePortRun(3);
   const project = newDirectory();

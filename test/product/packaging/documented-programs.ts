@@ -1,7 +1,7 @@
 /** Extracts the example programs from documents, and compiles them as the manual tells its readers to. */
 
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { repository } from '../../../tools/build/repository.ts';
 import { typeScriptBlocks } from '../../tidy/documents.ts';
@@ -20,7 +20,10 @@ export function programsIn({ path: page, text }: SourceFile): readonly SourceFil
   return rest === '' ? named : [...named, { path: `${page}.ts`, text: rest }];
 }
 
-/** Compiles the programs in a folder from which `raftchart` resolves. Returns the compiler's errors. */
+/**
+ * Compiles the programs with the settings that `tsc --init` writes, in a folder from which `raftchart`
+ * resolves and that has no other TypeScript. Returns the compiler's errors.
+ */
 export function compilePrograms(
   folder: string,
   programs: readonly SourceFile[],
@@ -29,16 +32,11 @@ export function compilePrograms(
   linkPackage(folder, '@types/node', types);
   for (const name of ['@statelyai/inspect', 'xstate', 'zod']) linkPackage(folder, name);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  // Most projects have one, and tsc refuses files on its command line beside it, unless told to ignore it.
-  writeFileSync(join(folder, 'tsconfig.json'), '{}');
   for (const { path, text } of programs) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
   }
-  const instructions = readFileSync(join(repository, 'docs/library/nodes.md'), 'utf8');
-  const [, documented = ''] = /npx tsc job\.ts (.*) &&/.exec(instructions) ?? [];
-  const flags = [...documented.split(' '), '--strict', '--skipLibCheck', '--pretty', 'false'];
   const tsc = join(repository, 'node_modules/typescript/bin/tsc');
-  const files = programs.map(({ path }) => path);
-  return spawnSync(process.execPath, [tsc, ...files, ...flags], { cwd: folder, encoding: 'utf8' }).stdout;
+  execFileSync(process.execPath, [tsc, '--init'], { cwd: folder });
+  return spawnSync(process.execPath, [tsc, '--pretty', 'false'], { cwd: folder, encoding: 'utf8' }).stdout;
 }

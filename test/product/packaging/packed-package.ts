@@ -31,6 +31,14 @@ export const installedNodes: readonly string[] = [
   ),
 ];
 
+/** The oldest of `installedNodes`, with its major version. */
+export function oldestNode(): { readonly program: string; readonly major: number } {
+  const majorOf = (program: string) => Number.parseInt(execFileSync(program, ['-v']).toString().slice(1), 10);
+  return installedNodes
+    .map((program) => ({ program, major: majorOf(program) }))
+    .reduce((oldest, each) => (each.major < oldest.major ? each : oldest));
+}
+
 export class PackedPackage {
   readonly #folder = mkdtempSync(join(tmpdir(), 'raftchart-package-'));
   /** A project with the package and only its declared dependencies. */
@@ -103,6 +111,22 @@ export function installArchive(project: string, archive: string): void {
   mkdirSync(installed, { recursive: true });
   execFileSync('tar', ['-xzf', archive, '--strip-components=1', '-C', installed]);
   const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
+  for (const name of Object.keys(dependencies)) linkPackage(project, name);
+}
+
+/**
+ * Installs the code and types of the compiled repository, without the time that packing takes. A link would
+ * not do: through it, the compiler finds the sources, and names their types by relative paths.
+ */
+export function installCompiled(project: string): void {
+  const installed = join(project, 'node_modules/raftchart');
+  const { files, dependencies } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+  const copy = (path: string, filter = (_: string) => true) =>
+    cpSync(join(repository, path), join(installed, path), { recursive: true, filter });
+  copy('package.json');
+  copy('dist/bundle');
+  for (const path of ['dist/spec', 'dist/generated', 'dist/runtime'].filter((each) => files.includes(each)))
+    copy(path, (file) => !/\.(js|map)$/.test(file));
   for (const name of Object.keys(dependencies)) linkPackage(project, name);
 }
 

@@ -39,9 +39,12 @@ interface Project {
 }
 
 const { exports } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
-const everyEntryPoint = Object.keys(exports)
-  .filter((path) => exports[path].types !== undefined)
-  .map((path, index) => `export * as entry${index} from 'raftchart${path.slice(1)}';\n`)
+/** The import paths that have both code and types. */
+export const entryPoints: readonly string[] = Object.keys(exports)
+  .filter((path) => exports[path].types !== undefined && exports[path].default !== undefined)
+  .map((path) => `raftchart${path.slice(1)}`);
+const everyEntryPoint = entryPoints
+  .map((path, index) => `export * as entry${index} from '${path}';\n`)
   .join('');
 
 /** By their folders. */

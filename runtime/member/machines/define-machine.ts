@@ -1,13 +1,17 @@
 /** Defines a state machine by typed commands and queries. See docs/library/machines.md. */
 
 import { formatValue } from '../../base/format-value.ts';
-import { invalidArgument, validateNumber, validateOptions } from '../../base/option-checks.ts';
+import {
+  invalidArgument,
+  refuseExtraArguments,
+  validateNumber,
+  validateOptions,
+} from '../../base/option-checks.ts';
 import { isMap, kindOf } from '../../base/value-kinds.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { versionRange } from '../../raft/option-ranges.ts';
-import type { ByteString } from '../../store/byte-string.ts';
-import type { KeyRange } from '../../store/requests.ts';
 import { keyUnder, statePrefix, textUnder } from '../store-keys.ts';
+import { ChangedState, EMPTY_STATE } from './changed-state.ts';
 import {
   type CallContext,
   type Handler,
@@ -67,7 +71,8 @@ type Nothing = Record<never, never>;
 type UncheckedOptions = MachineOptions<string, StateDeclaration, Schemas, Functions<never>, Functions<never>>;
 
 /** Declares a map of a machine's state, with strings as keys and JSON as values. */
-export function map<Value>(): Map<string, Json<Value>> {
+export function map<Value>(...extra: never[]): Map<string, Json<Value>> {
+  refuseExtraArguments('map', extra);
   return new Map();
 }
 
@@ -182,8 +187,10 @@ function callDirectly(
   handler: Handler,
   state: StateDeclaration,
   argument: unknown,
-  { nowMs = 0, version = handler.since }: Partial<CallContext> = {},
+  context: Partial<CallContext> = {},
 ): unknown {
+  validateOptions<CallContext>(handler.fullName, context, { nowMs: 'any', version: 'any' });
+  const { nowMs = 0, version = handler.since } = context;
   const maps = handler.maps.map((name) => {
     const entries = state?.[name];
     if (isMap(entries)) return { name, entries, prefix: statePrefix(handler.machine, name) };
@@ -197,20 +204,11 @@ function callDirectly(
     );
   }
 
-  const stored = new Map<ByteString, Uint8Array>();
+  const stored = new ChangedState(EMPTY_STATE);
   for (const { name, entries, prefix } of maps)
     for (const [key, value] of entries)
       stored.set(keyUnder(prefix, key), encodePlain(value, `A value of ${name}`));
-  const keysIn = ({ key: start, rangeEnd }: KeyRange) =>
-    [...stored.keys()].filter((key) => key >= start && key < rangeEnd).sort();
-  const draft = new StateDraft(
-    {
-      get: (key) => stored.get(key),
-      keys: (range, limit) => keysIn(range).slice(0, limit),
-      count: (range) => keysIn(range).length,
-    },
-    handler.kind === 'command' ? 'write' : 'read',
-  );
+  const draft = new StateDraft(stored, handler.kind === 'command' ? 'write' : 'read');
   const result = runHandler(handler, draft, valid, { nowMs, version });
 
   for (const { entries, prefix } of maps)

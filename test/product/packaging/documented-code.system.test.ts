@@ -5,7 +5,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -15,7 +15,6 @@ import { repository } from '../../../tools/build/repository.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { TestProcess } from '../../setup/test-process.ts';
 import { repositoryFiles } from '../../tidy/source-file.ts';
-import { pollPause } from '../server/eventually.ts';
 import { compilePrograms, programsIn } from './documented-programs.ts';
 import { installCompiled, linkPackage, oldestNode } from './packed-package.ts';
 import { reachableValues } from './reachable-values.ts';
@@ -29,6 +28,8 @@ const secrets = {
   CLIENT_SECRET: 'the secret of the clients',
   ADMIN_SECRET: 'the secret of the operators',
 };
+/** What `start` makes a program print after its last statement. */
+const END = 'The example has ended.';
 let errors: readonly string[] = [];
 
 beforeAll(() => {
@@ -55,7 +56,7 @@ function start(path: string, port: number, variables: Readonly<Record<string, st
     .replaceAll(/\b(peers(?::| =) \{ \w+: )'.*?\}/g, `$1'127.0.0.1:${port}' }`)
     .replaceAll(/\b(listen: |endpoints: \[)['`][^\]}]*?(\$\{id\}`)?(?= \}|\])/g, `$1'127.0.0.1:${port + 1}'`);
   const copy = compiled(path).replace(/js$/, `${port}.js`);
-  writeFileSync(copy, code);
+  writeFileSync(copy, `${code}\nconsole.error('${END}');`);
   const env = { ...process.env, ...secrets, ...variables };
   return new TestProcess([node, copy], { cwd: newDirectory(), env });
 }
@@ -114,6 +115,8 @@ const services = [
   [[library('queue-member.ts'), library('queue-worker.ts')], 'sending welcome-ann to ann@example.com'],
   [[library('shop-member.ts'), library('worker.ts')], 'paying with fencing token'],
   [[library('shop-member.ts'), library('billing.ts')], 'billing with fencing token'],
+  [[library('security.md.ts')], END],
+  [['docs/server/upgrades.md.ts'], END],
   [[library('leader-election.md.ts')], 'working with fencing token'],
   [[library('maps.md.ts')], "ann { items: [ 'pear', 'plum' ] }"],
   [[library('tables.md.ts')], "2026-12-21/0007 { items: [ 'pear' ] }"],
@@ -163,29 +166,39 @@ it("the README's example runs as it stands, and finds its data in a second run",
   ]);
 });
 
-it('the example of a service is ready, has metrics, and ends at SIGTERM while a connection is busy', async () => {
-  const port = await freePortRun(2);
-  const code = readFileSync(join(folder, 'docs/library/service.js'), 'utf8')
-    .replace(/peers: .*,/, `peers: { n1: '127.0.0.1:${port}' },`)
-    .replace('9090', `${port + 1}, '127.0.0.1'`);
-  writeFileSync(join(folder, 'service.js'), code);
-  const env = { ...process.env, PEER_SECRET: 'the secret of the peers' };
-  const service = new TestProcess([node, 'service.js'], { cwd: folder, env, stdio: 'inherit' });
-  const get = (path: string) => fetch(`http://127.0.0.1:${port + 1}${path}`).catch(() => undefined);
+it('the production service is ready, has the metrics of its page, is backed up, and ends at SIGTERM', async () => {
+  const port = await freePortRun(3);
+  const [endpoint, monitorPort] = [`127.0.0.1:${port + 1}`, port + 2];
+  const service = start(library('service.ts'), port, {
+    ID: 'n1',
+    PEERS: JSON.stringify({ n1: `127.0.0.1:${port}` }),
+    LISTEN: endpoint,
+    MONITOR_PORT: String(monitorPort),
+  });
+  const get = (path: string) => fetch(`http://127.0.0.1:${monitorPort}${path}`);
+  const page = readFileSync(join(repository, library('production.md')), 'utf8');
+  // Only a leader with followers has this one.
+  const named = page.match(/\b(etcd|raftchart)_(?!follower_caught_up)\w+/g) ?? [];
 
-  while (service.isRunning && !(await get('/readyz'))?.ok) await pollPause();
+  await service.serves(async () => (await get('/readyz')).ok);
   const alive = await get('/livez');
-  const metrics = await (await get('/metrics'))?.text();
+  const response = await get('/metrics');
+  const served = (await response.text()).match(/^\w+/gm);
+  const backup = ['admin', 'backup', 'shop.backup', '--keep', '14', '--endpoints', endpoint];
+  const [cwd, env] = [newDirectory(), { ...process.env, RAFTCHART_ADMIN_SECRET: secrets.ADMIN_SECRET }];
+  const command = join(repository, 'dist/tools/command-line/main.js');
+  await new TestProcess([node, command, ...backup], { cwd, env }).succeeded();
   // The second request never ends, so the connection is never idle.
-  const busy = connect(port + 1, '127.0.0.1').on('error', () => {});
+  const busy = connect(monitorPort, '127.0.0.1').on('error', () => {});
   busy.write('GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET /livez HTTP/1.1\r\n');
   await once(busy, 'data');
   const { code: exitCode } = await service.end('SIGTERM');
 
-  expect(alive?.status).toBe(200);
-  expect(metrics).toContain('\netcd_server_has_leader 1\n');
-  expect(metrics).toContain('raftchart_role{role="leader"');
-  expect(metrics).toContain('etcd_disk_wal_fsync_duration_seconds_bucket');
+  expect(alive.status).toBe(200);
+  expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4');
+  expect(named).toContain('etcd_server_has_leader');
+  expect(named.filter((name) => !served?.includes(name))).toEqual([]);
+  expect(readdirSync(cwd)).toEqual([expect.stringMatching(/^shop-\d{8}T\d{6}Z\.backup$/)]);
   expect(exitCode).toBe(0);
 });
 

@@ -146,7 +146,7 @@ export async function diskSpaceMetrics(dataDir: string | undefined): Promise<rea
 }
 
 /** The result of `openNode` or `openNodeInThread`. */
-interface MeasuredNode {
+export interface MeasuredNode {
   status(): NodeStatus | Promise<NodeStatus>;
   isReachable(id: string): boolean;
 }

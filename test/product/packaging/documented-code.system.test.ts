@@ -70,9 +70,9 @@ it('an error in an example is found, and the compiler reports nothing else', () 
 });
 
 it('a program can export any value that it gets from the package, without a type annotation', () => {
-  const declarations = readFileSync(join(folder, 'reachable-values.d.ts'), 'utf8');
-
   expect(errorsIn(reachableValues.path)).toEqual([]);
+
+  const declarations = readFileSync(join(folder, 'reachable-values.d.ts'), 'utf8');
   for (const name of ['Lock', 'RemoteCall', 'Table', 'ActorWorker', 'RaftClient', 'TestCluster'])
     expect(declarations).toMatch(new RegExp(`\\.${name}\\b`));
 });

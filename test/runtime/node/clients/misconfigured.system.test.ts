@@ -133,6 +133,18 @@ it.each([
   expect(await client.locks.request('invoice', () => {}).catch(String)).toMatch(words);
 });
 
+it('one missing host name is part of an outage if the other endpoints refuse the connection', async () => {
+  const connect = (...given: unknown[]) => {
+    const code = JSON.stringify(given).includes('down.example') ? 'ENOTFOUND' : 'ECONNREFUSED';
+    return new Socket().destroy(Object.assign(new Error(code), { code }));
+  };
+  const network = { ...systemClientEnvironment.network, connect };
+  const options = { endpoints: ['down.example:1', 'shop.example:1'], requestTimeoutMs: 100 };
+  await using client = connectIn({ ...systemClientEnvironment, network }, options);
+
+  expect(await openMap(client, 'flags').get('checkout').catch(String)).toMatch(/^NoLeaderError/);
+});
+
 it('a watch and a job with the wrong CA warn on stderr, and start once the file is replaced', async () => {
   const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => emitWarning.mockRestore());

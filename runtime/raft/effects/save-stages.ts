@@ -19,12 +19,12 @@ const LONG_BACKUP_SAVE_MS = 3000;
 /** The assumed speed for commands beyond those of the last save. */
 const SAVE_BYTES_PER_MS = 100_000;
 /**
- * The longest wait for a successor, and the most work that it may add to the save. Under full load none
- * comes, because followers that stop to save catch up only while the leader does so too.
+ * The longest delay of a save, and the most work that it may add. Under full load no successor comes, because
+ * followers that stop to save catch up only while the leader does so too. A delay then only lengthens saves.
  */
 const MAX_WAIT_MS = 30_000;
-const MAX_WAIT_BYTES = 16 * 1024 * 1024;
-/** The time between a long save and the next, in which the server can take over from a leader that waits. */
+const MAX_WAIT_BYTES = 4 * 1024 * 1024;
+/** The delay after a long save, in which the server can take over from a leader that waits. */
 const REST_MS = 2000;
 /** A follower learns the commit index from one heartbeat, and reports its save at the next. */
 const REPORT_HEARTBEATS = 3;
@@ -45,14 +45,24 @@ type Stage =
   | { readonly name: 'idle' }
   | { readonly name: 'due'; readonly due: Due }
   | { readonly name: 'preparing'; readonly due: Due; readonly sinceMs: number; readonly index: number }
-  | { readonly name: 'saving'; readonly sinceMs: number; readonly work: UnsavedWork };
+  | Saving;
+
+interface Saving {
+  readonly name: 'saving';
+  readonly work: UnsavedWork;
+  /** The time of the latest step. */
+  seenMs: number;
+  /** The time so far, divided by whether the event loop was running. No handover helps while it is blocked. */
+  tookMs: number;
+  blockedMs: number;
+}
 
 export class SaveStages {
   readonly #server: ServerState;
   readonly #settings: Pick<RaftNodeSettings, 'clock' | 'timers'>;
   #stage: Stage = { name: 'idle' };
   /** The latest save since the start: its work, and its duration. */
-  #last = { commandBytes: 0, bytes: 1, tookMs: 0 };
+  #last = { commandBytes: 0, bytes: 1, tookMs: 0, blockedMs: 0 };
   #restsUntilMs = Number.NEGATIVE_INFINITY;
   /** When the server last knew no leader. A new leader has no reports from before. */
   #leaderlessMs = Number.NEGATIVE_INFINITY;
@@ -64,6 +74,7 @@ export class SaveStages {
 
   get mayBegin(): boolean {
     if (this.#stage.name !== 'preparing') return false;
+    if (this.#blocks) return true;
     const waitedMs = this.#settings.clock.nowMs() - this.#stage.sinceMs;
     return saveMayBegin(this.#server, this.#stage.index, waitedMs / LONG_SAVE_MS);
   }
@@ -78,9 +89,9 @@ export class SaveStages {
   /** Call this when the server has a newer snapshot, before `advance`. */
   noteSaved(): void {
     if (this.#stage.name !== 'saving') return;
-    const nowMs = this.#settings.clock.nowMs();
-    this.#last = { ...this.#stage.work, tookMs: nowMs - this.#stage.sinceMs };
-    if (this.#last.tookMs >= LONG_SAVE_MS) this.#restsUntilMs = nowMs + REST_MS;
+    const { work, seenMs, tookMs, blockedMs } = this.#timed(this.#stage);
+    this.#last = { ...work, tookMs, blockedMs };
+    if (tookMs >= LONG_SAVE_MS) this.#restsUntilMs = seenMs + REST_MS;
     this.#stage = { name: 'idle' };
   }
 
@@ -89,25 +100,46 @@ export class SaveStages {
     const stage = this.#next(isDue, work);
     this.#stage = stage;
     if (stage.name === 'idle' || stage.name === 'due') return 'none';
-    const isLate = stage.name === 'saving' && this.#settings.clock.nowMs() - stage.sinceMs >= longMsOf(work);
+    const isLate = stage.name === 'saving' && stage.tookMs >= longMsOf(work);
     return isLate || this.willBeLong(work) ? 'long' : 'short';
   }
 
   #next(isDue: boolean, work: UnsavedWork): Stage {
     const [server, stage, { clock, timers }] = [this.#server, this.#stage, this.#settings];
     if (server.takingSnapshot !== null)
-      return stage.name === 'saving' ? stage : { name: 'saving', sinceMs: clock.nowMs(), work };
+      return stage.name === 'saving'
+        ? this.#timed(stage)
+        : { name: 'saving', work, seenMs: clock.nowMs(), tookMs: 0, blockedMs: 0 };
     if (!isDue) return stage.name === 'idle' ? stage : { name: 'idle' };
     const nowMs = clock.nowMs();
     if (server.leaderId === null) this.#leaderlessMs = nowMs;
-    if (nowMs < this.#restsUntilMs) return { name: 'idle' };
     const due = 'due' in stage ? stage.due : { atMs: nowMs, bytes: work.bytes };
     const reportedMs =
       Math.max(due.atMs, this.#leaderlessMs) + REPORT_HEARTBEATS * timers.heartbeatIntervalMs;
-    if (this.#mayWait(due, work) && saveShouldWait(server, nowMs >= reportedMs)) return { name: 'due', due };
+    const shouldWait = nowMs < this.#restsUntilMs || saveShouldWait(server, nowMs >= reportedMs);
+    if (shouldWait && !this.#blocks && this.#mayWait(due, work)) return { name: 'due', due };
     return stage.name === 'preparing'
       ? stage
       : { name: 'preparing', due, sinceMs: nowMs, index: lastLogIndex(server) };
+  }
+
+  /**
+   * Whether the last save has mostly blocked the event loop. Such saves begin at once, and so on all members
+   * together. In turns, they would leave the leader without a majority, or hand over to a blocked process.
+   */
+  get #blocks(): boolean {
+    return this.#last.blockedMs > Math.max(this.#last.tookMs, LONG_SAVE_MS / 2);
+  }
+
+  /** Adds the time since the last step. A running server takes a step at each heartbeat. */
+  #timed(saving: Saving): Saving {
+    const { clock, timers } = this.#settings;
+    const passedMs = clock.nowMs() - saving.seenMs;
+    const runningMs = Math.min(passedMs, 3 * timers.heartbeatIntervalMs);
+    saving.seenMs += passedMs;
+    saving.tookMs += runningMs;
+    saving.blockedMs += passedMs - runningMs;
+    return saving;
   }
 
   /** The wait must not turn a short save into a long one, even if its time grows with all the work. */

@@ -137,3 +137,23 @@ it('a leader job keeps its leadership while it takes a backup whose save lasts a
   await finish(backingUp);
   expect(n1.node.currentTerm).toBe(currentTerm);
 });
+
+it('a leader whose last save has blocked its process does not hand over before the next', async () => {
+  const { n1, pass, finish, add } = await cluster();
+  const leaders: unknown[] = [];
+  n1.counter.save = (id) => {
+    leaders.push(n1.node.status().leaderId);
+    n1.machine.block(3000);
+    return SavedCounter.prototype.save.call(n1.counter, id);
+  };
+
+  for (let round = 0; round < 2; round += 1) {
+    await add(1);
+    (await finish(n1.node.captureState())).source.close();
+    // If the block has caused an election, leadership returns to n1 by its priority.
+    do await pass(4000);
+    while (n1.node.status().leaderId !== 'n1');
+  }
+
+  expect(leaders).toEqual(['n1', 'n1']);
+});

@@ -62,7 +62,9 @@ export class SaveStages {
   readonly #settings: Pick<RaftNodeSettings, 'clock' | 'timers'>;
   #stage: Stage = { name: 'idle' };
   /** The latest save since the start: its work, and its duration. */
-  #last = { commandBytes: 0, bytes: 1, tookMs: 0, blockedMs: 0 };
+  #last = { commandBytes: 0, bytes: 1, tookMs: 0 };
+  /** How many of the latest saves in a row have mostly blocked the event loop. */
+  #blockingCount = 0;
   #restsUntilMs = Number.NEGATIVE_INFINITY;
   /** When the server last knew no leader. A new leader has no reports from before. */
   #leaderlessMs = Number.NEGATIVE_INFINITY;
@@ -90,7 +92,8 @@ export class SaveStages {
   noteSaved(): void {
     if (this.#stage.name !== 'saving') return;
     const { work, seenMs, tookMs, blockedMs } = this.#timed(this.#stage);
-    this.#last = { ...work, tookMs, blockedMs };
+    this.#last = { ...work, tookMs };
+    this.#blockingCount = blockedMs > Math.max(tookMs, LONG_SAVE_MS / 2) ? this.#blockingCount + 1 : 0;
     if (tookMs >= LONG_SAVE_MS) this.#restsUntilMs = seenMs + REST_MS;
     this.#stage = { name: 'idle' };
   }
@@ -124,18 +127,19 @@ export class SaveStages {
   }
 
   /**
-   * Whether the last save has mostly blocked the event loop. Such saves begin at once, and so on all members
-   * together. In turns, they would leave the leader without a majority, or hand over to a blocked process.
+   * Whether saves block the event loop. They then begin at once, because a handover could reach a blocked
+   * process. A single one may have met a pause of the process instead.
    */
   get #blocks(): boolean {
-    return this.#last.blockedMs > Math.max(this.#last.tookMs, LONG_SAVE_MS / 2);
+    return this.#blockingCount >= 2;
   }
 
   /** Adds the time since the last step. A running server takes a step at each heartbeat. */
   #timed(saving: Saving): Saving {
     const { clock, timers } = this.#settings;
     const passedMs = clock.nowMs() - saving.seenMs;
-    const runningMs = Math.min(passedMs, 3 * timers.heartbeatIntervalMs);
+    const runningMs =
+      passedMs <= 3 * timers.heartbeatIntervalMs ? passedMs : Math.min(passedMs, LONG_SAVE_MS / 4);
     saving.seenMs += passedMs;
     saving.tookMs += runningMs;
     saving.blockedMs += passedMs - runningMs;

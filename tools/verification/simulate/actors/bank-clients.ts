@@ -59,7 +59,7 @@ export class BankClients {
     const bank = this.#bankOn(program);
     const audit = async () => {
       for (const id of ACCOUNTS) await bank.account.start(id);
-      while (!(await this.#isSettled(bank))) await program.sleep(RESUME_TICKS);
+      while (!(await this.#isSettled(bank, program))) await program.sleep(RESUME_TICKS);
       await this.#audit(bank);
     };
     // A low flow limit refuses calls even now, and that must not skip the audit.
@@ -190,7 +190,7 @@ export class BankClients {
   }
 
   /** Resumes what waits for a retry. Only the mail for a closed account may remain. */
-  async #isSettled({ account, payment }: Bank): Promise<boolean> {
+  async #isSettled({ account, payment }: Bank, program: HostProgram): Promise<boolean> {
     let isSettled = true;
     for (const actors of [account, payment])
       for await (const { id, kind } of actors.problems()) {
@@ -199,11 +199,16 @@ export class BankClients {
         await actors.resume(id);
       }
     for await (const { status } of payment.list()) isSettled &&= status === 'done';
+    // Under a low flow limit, a send can meet a worker's write that the send before it has caused. Only that
+    // send is repeated, because the whole sequence would meet it again.
+    const isAudited = (id: string) =>
+      account.send(id, { type: 'audit' }).then(
+        () => true,
+        (error) =>
+          error.name !== 'QueueFullError' && (error.name === 'ActorFinishedError' || Promise.reject(error)),
+      );
     // A send comes after the messages that wait.
-    for (const id of ACCOUNTS)
-      await account
-        .send(id, { type: 'audit' })
-        .catch((error) => error.name === 'ActorFinishedError' || Promise.reject(error));
+    for (const id of ACCOUNTS) while (!(await isAudited(id))) await program.sleep(RESUME_TICKS);
     return isSettled && (await account.metrics()).stored.tasks === 0;
   }
 

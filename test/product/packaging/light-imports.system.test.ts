@@ -27,12 +27,15 @@ async function modulesOf(file: string): Promise<readonly string[]> {
   return [...loaded];
 }
 
+/** An entry point that has only types loads nothing. */
+const loadable = Object.keys(entries).filter((name) => `${Object.keys(entries[name])}` !== 'types');
+
 const serverModulesOf = async (file: string) =>
   (await modulesOf(file)).filter((path) =>
     /^(@connectrpc|@bufbuild|zod|pino)|server\/(api|http2)\/|api-server/.test(path),
   );
 
-it.each(Object.keys(entries))('the entry point %s loads nothing of the etcd API', async (name) => {
+it.each(loadable)('the entry point %s loads nothing of the etcd API', async (name) => {
   expect(await serverModulesOf(entries[name].default ?? entries[name])).toEqual([]);
 });
 
@@ -46,11 +49,8 @@ it('a module that does load it is found', async () => {
   expect(await serverModulesOf('dist/runtime/server/api/api-server.js')).toContain('@connectrpc/connect');
 });
 
-it.each(Object.keys(entries))(
-  'the entry point %s loads XState only if it is that of actors',
-  async (name) => {
-    const modules = await modulesOf(entries[name].default ?? entries[name]);
+it.each(loadable)('the entry point %s loads XState only if it is that of actors', async (name) => {
+  const modules = await modulesOf(entries[name].default ?? entries[name]);
 
-    expect(modules.includes('xstate')).toBe(name === './actors');
-  },
-);
+  expect(modules.includes('xstate')).toBe(name === './actors');
+});

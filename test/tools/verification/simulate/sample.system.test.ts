@@ -6,11 +6,12 @@ import { failuresOf, runSeeds, type SeedRange } from './seeds.ts';
 const sample: SeedRange = { from: 1, count: 120, ticks: 2000 };
 /** Branches that only a broken protocol takes. */
 const halting = branches.filter(({ target }) => target === 'halted');
-/** Branches that need the admission or the restore of a node or host, which these clusters do not have. */
+/** Branches that need the admission, the restore or the machine on disk of a node. These have none. */
 const surrounded = branches.filter(
   ({ on, guard }) =>
-    ['CampaignBarred', 'CampaignAllowed', 'RestoreProgressed'].includes(on) ||
+    ['CampaignBarred', 'CampaignAllowed', 'RestoreProgressed', 'SaveStageChanged'].includes(on) ||
     guard === 'holdsCommands' ||
+    guard === 'saveCallsForTransfer' ||
     guard === '!mayCampaign',
 );
 

@@ -52,7 +52,7 @@ interface Saving {
   readonly work: UnsavedWork;
   /** The time of the latest step. */
   seenMs: number;
-  /** The time so far, divided by whether the event loop was running. No handover helps while it is blocked. */
+  /** The time so far in which the event loop was running, and that in which it was blocked. */
   tookMs: number;
   blockedMs: number;
 }

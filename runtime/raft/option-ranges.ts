@@ -73,6 +73,11 @@ export const numericOptions = {
 
 /** Throws InvalidOptionsError. `clockDrift` has no default, because all servers must agree on it. */
 export function validateDrift({ clockDrift }: LeaseReads): void {
+  if (clockDrift === undefined)
+    throw new InvalidOptionsError(
+      'Cannot use leaseReads without clockDrift: a lease is safe only within a known drift of the clocks. Pass ' +
+        'the same on all servers, as in { clockDrift: 0.05 }.',
+    );
   validateNumber('leaseReads.clockDrift', clockDrift, leaseRanges.clockDrift);
 }
 

@@ -118,6 +118,7 @@ describe('a server cannot be created', () => {
     ['open bytes as a text', requests({ maxOpenBytes: '9' }), 'Cannot use "9" as requestLimits.maxOpenBytes'],
     ['requests of 5 MiB', requests({ maxRequestBytes: 5 << 20 }), 'from 1 to 4194304. Correct it'],
     ['clocks that may be off by more than half', leases(0.6), 'Cannot use 0.6 as leaseReads.clockDrift'],
+    ['lease reads without a drift', leases(undefined), 'leaseReads without clockDrift'],
     ['a drift as a text', leases('0.1'), 'Cannot use "0.1" as leaseReads.clockDrift'],
     ['endless requests', requests({ requestTimeoutMs: Infinity }), 'Infinity as requestLimits.requestTime'],
   ])('with %s', (_what, wrong, said) => {

@@ -4,7 +4,7 @@ import type { DatabaseSync, SQLOutputValue, StatementSync } from 'node:sqlite';
 import { type Statement, toJson } from './sql.js';
 import { sqlite } from './sqlite-files.js';
 import { Limits, unwatchTables, watchTables } from './sqlite-limits.js';
-import { dryRunOf, hasStatement, quote, withoutSteps, withSteps } from './sqlite-loops.js';
+import { dryRunOf, hasStatement, withoutSteps, withSteps } from './sqlite-loops.js';
 
 type Mode = 'command' | 'query';
 
@@ -227,9 +227,9 @@ export class Guards {
   /** Explains a missing column that only the steps of a view or trigger name. */
   #withAdvice(error: unknown): unknown {
     const { errcode, message } = Object(error);
-    const [, column] = /no such column: .+\.(.+)$/.exec(message) ?? [];
+    const [, column] = /no such column: (.+\..+)$/.exec(message) ?? [];
     if (errcode !== 1 || column === undefined) return error;
-    const isNamed = (text: string) => text.includes(`.${quote(column)}`);
+    const isNamed = (text: string) => text.replace(/["`[\]]/g, '').includes(column);
     const objects = this.#db
       .prepare('SELECT type, name, sql FROM sqlite_schema ORDER BY name')
       .all()

@@ -25,6 +25,7 @@ const STATEMENT = /^(SELECT|VALUES|INSERT|REPLACE|UPDATE|DELETE|WITH)$/;
 const CLAUSE = /^(WHERE|GROUP|HAVING|ORDER|LIMIT|UNION|INTERSECT|EXCEPT|RETURNING|;)$/;
 const JOIN_KIND = /^(NATURAL|LEFT|RIGHT|FULL|OUTER|INNER|CROSS)$/;
 const ROW_OF_TRIGGER = /["`[]?\b(NEW|OLD)["`\]]?\.(\w+|"[^"]*"|`[^`]*`|\[.*?])/gi;
+const JSON_AGGREGATE = /^JSONB?_GROUP_(ARRAY|OBJECT)$/;
 const MARK = '/*raft_step*/';
 
 export const quote = (name: string) => `"${name.replaceAll('"', '""')}"`;
@@ -58,6 +59,16 @@ function tokenize(text: string): Token[] {
 }
 
 export const hasStatement = (text: string) => tokenize(text).some(({ word }) => word !== ';');
+
+/** The arguments of each call of a JSON aggregate, without their ORDER BY. */
+function findJsonAggregates(tokens: Token[]): Token[][] {
+  return tokens.flatMap(({ word, inner }, at) => {
+    const nested = findJsonAggregates(inner);
+    if (word !== '(' || !JSON_AGGREGATE.test(unquote(tokens[at - 1]?.word ?? ''))) return nested;
+    const order = inner.findIndex(({ word }) => word === 'ORDER');
+    return [order === -1 ? inner : inner.slice(0, order), ...nested];
+  });
+}
 
 /** Splits at commas and joins. */
 function split(tokens: Token[]): Token[][] {
@@ -181,9 +192,24 @@ class CountedStatement {
     else this.insert(last(tokens).end, ` WHERE ${steps.join(' AND ')}`);
   }
 
-  /** Keeps the name of a result column with a subquery. Without an alias, its text would be its name. */
+  /**
+   * Counts the bytes that a JSON aggregate collects. It ignores the limit on lengths, and at 2 GB SQLite
+   * would report that it is out of memory, which stops every member. The value passes through as JSON text.
+   */
+  countJson(parameters: Token[]): void {
+    // As text, 1 and 1.0 would be distinct, and a collation would be lost.
+    if (first(parameters).word === 'DISTINCT')
+      throw new Error('Refused: DISTINCT in a JSON aggregate. Use SELECT DISTINCT in a subquery.');
+    const value = parameters.slice(
+      parameters.findLastIndex(({ word }) => word === ',' || word === 'ALL') + 1,
+    );
+    this.insert(first(value).start, 'json(raft_json(json_quote(');
+    this.insert(last(value).end, ')))');
+  }
+
+  /** Keeps the name of a result column with additions. Without an alias, its text would be its name. */
   keepName(column: Token[]): void {
-    if (!wordsOf(column).includes('FROM')) return;
+    if (!wordsOf(column).includes('FROM') && findJsonAggregates(column).length === 0) return;
     const name = textOf(this.#text, column);
     const hasAlias = /syntax error$/.test(String(tryToPrepare(this.#db, `SELECT ${name} AS second_alias`)));
     if (!hasAlias) this.insert(last(column).end, ` AS ${quote(name)}`);
@@ -361,9 +387,11 @@ export function withSteps(text: string, db: DatabaseSync): string {
   const results: Token[][] = [];
   const found = findLoops(text, tokens, { withs: [], defining: [], after: '' }, results);
   const isOneScan = found.flatMap(({ sources }) => sources).length < 2 && !found[0]?.scope.withs.length;
+  const aggregates = findJsonAggregates(tokens);
   // One pass over a table ends, however large that is.
-  if (isOneScan && !isStored) return text;
+  if (isOneScan && !isStored && aggregates.length === 0) return text;
   const statement = new CountedStatement(text, db, isStored);
+  for (const parameters of aggregates) statement.countJson(parameters);
   for (const loops of found) statement.count(loops);
   for (const column of results) statement.keepName(column);
   // Triggers that fire each other multiply, even if none has a loop.

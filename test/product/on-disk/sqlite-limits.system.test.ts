@@ -110,6 +110,31 @@ it('a migration that renames what a view needs for counting is told to create th
   apply(...TYPED_TABLES, 'CREATE VIEW pairs AS SELECT count(*) FROM whole a, whole b');
 
   expect(apply('ALTER TABLE typed RENAME id TO n').error).toMatch(/\.id\. .* Drop the view pairs/);
+  expect(apply('SELECT mistyped.id FROM typed').error).toBe('no such column: mistyped.id');
+});
+
+it('a JSON aggregate has the result and the name that it has in a plain SQLite', async () => {
+  const { apply, query } = await open();
+  const plain = new DatabaseSync(':memory:');
+  onTestFinished(() => plain.close());
+  const setup = [
+    'CREATE TABLE t (id INTEGER PRIMARY KEY, v)',
+    `INSERT INTO t (v) VALUES (NULL), (1), (1.0), (9e999), (${LARGEST}), ('é"' || char(0, 10)), ('[1]'), (jsonb('[2]'))`,
+  ];
+  apply(...setup);
+  plain.exec(setup.join(';'));
+  const inner = '(SELECT json_group_array(u.v) FROM t u WHERE u.id < t.id)';
+  const values = ['v', "json_object('v', v)", "json_array(v) -> '$[0]'", 'json_pretty(json_array(v))', inner];
+  const calls = values.flatMap((value) => [
+    `json_group_array(${value})`,
+    `json_group_array(ALL ${value} ORDER BY id % 2, id DESC) FILTER (WHERE id > 1)`,
+    `json_group_array(${value}) OVER (ORDER BY id ROWS 2 PRECEDING)`,
+    `json_array(json_group_object('k' || id, ${value}))`,
+    `hex("jsonb_group_array"(${value}))`,
+  ]);
+
+  for (const text of calls.map((call) => `SELECT ${call} FROM t`))
+    expect(query(text), text).toEqual(plain.prepare(text).all());
 });
 
 it.each([
@@ -160,6 +185,8 @@ it.each([
   ['CREATE TABLE copy AS SELECT zeroblob(10000) FROM plain'],
   [`${ENDLESS} INSERT INTO words SELECT printf('%10000d', i), 1 FROM r LIMIT 100`],
   ['UPDATE plain SET x = zeroblob(10000)'],
+  ["SELECT length(json_group_array(printf('%10000d', x))) FROM plain"],
+  ["SELECT length(jsonb_group_object('k', printf('%10000d', x))) FROM plain"],
   [
     'CREATE TRIGGER t AFTER DELETE ON plain BEGIN INSERT INTO Sink VALUES (zeroblob(10000)); END',
     'DELETE FROM plain',

@@ -72,10 +72,12 @@ export function saveMayBegin(state: ServerState, announcedIndex: number, waited:
 
 /**
  * Whether a long save should wait for a follower that has received the snapshot. The next leader would lack
- * the entries since then, and would have to send its own snapshot. @paper §7
+ * the entries since then, and would have to send its own snapshot. A future voter is first promoted, because
+ * it may be the only one that can take over. @paper §7, @thesis §4.2.1
  */
 export function followerNeedsThisLeader({ followers, configuration }: ServerState, id: NodeId): boolean {
   const { voters, futureVoters } = configuration;
+  if (futureVoters.includes(id)) return true;
   return followers.get(id)?.isCaughtUp === false && voters.length + futureVoters.length > 1;
 }
 

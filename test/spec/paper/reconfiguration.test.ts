@@ -1,6 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '../../../spec/vocabulary.ts';
-import { accepted, appendEntries, proposal, reconfiguration, requestVoteResponse } from './events.ts';
+import {
+  accepted,
+  appendEntries,
+  proposal,
+  reconfiguration,
+  requestVoteResponse,
+  transferTo,
+} from './events.ts';
 import { configurationEntry, members } from './members.ts';
 import { safety } from './safety-tag.ts';
 import { entryOf, follower, leader, type ServerUnderTest } from './server-fixture.ts';
@@ -39,6 +46,18 @@ describe('a change of voters', () => {
     expect(byOldOnly).toEqual(members('n1 n2 n3 to n1 n2 n3 n4 n5'));
     expect(lastConfiguration(leading)).toEqual(members('n1 n2 n3 n4 n5'));
     expect(leading.server.configuration).toEqual(lastConfiguration(leading));
+  });
+
+  test('reaches C-new before the target of a transfer is told to campaign (thesis §3.10)', () => {
+    const alone = leader({ term: 2, log: [1], voters: ['n1'] }).saved();
+    alone.step(reconfiguration(7, 'addVoter n2')).step(transferTo('n2'));
+
+    alone.step(accepted({ term: 2, prevLogIndex: 2, matchIndex: 3 })).saved();
+    const whileJoint = alone.server.transfer;
+    alone.step(accepted({ term: 2, prevLogIndex: 3, matchIndex: 4 }));
+
+    expect(whileJoint).toMatchObject({ timeoutNowSent: false });
+    expect(alone.last.to('n2')).toMatchObject([{ type: 'TimeoutNowRequest', lastLogIndex: 4 }]);
   });
 
   test('also takes two entries in a cluster of one server (§6)', () => {

@@ -16,11 +16,12 @@ export const MEBIBYTE = 1024 * 1024;
 export const FILE_BYTES = 24 * MEBIBYTE;
 /** The commands that `maxUnsavedBytes` allows. */
 export const MAX_UNSAVED = 80;
+export const PEERS = { n1: '127.0.0.1:2380', n2: '127.0.0.2:2380', n3: '127.0.0.3:2380' };
 
-/** n1 leads. */
-export async function cluster(bytesPerTick = 100_000) {
+/** No member has started yet. */
+export function machines({ bytesPerTick = 100_000, roundTripTicks = 2 }) {
   const plan = drawHostsPlan(1, 0, { slow: true });
-  const slow = { ...defined(plan.slow), roundTripTicks: 2, near: [] };
+  const slow = { ...defined(plan.slow), roundTripTicks, near: [] };
   const world = new World({ ...plan, slow, bytesPerTick }, null);
   world.timeline.settlesAllPromises = true;
   const wires = new SimulatedWires(world);
@@ -47,7 +48,7 @@ export async function cluster(bytesPerTick = 100_000) {
           id: `n${number + 1}`,
           dataDir: DATA_DIRECTORY,
           clusterToken: 'on disk',
-          peers: { n1: '127.0.0.1:2380', n2: '127.0.0.2:2380', n3: '127.0.0.3:2380' },
+          peers: PEERS,
           priorities: { n1: 1 },
           // Left from the time in memory. It must not shorten the log that a follower needs.
           compactionLimits: { keptEntries: 2 },
@@ -62,13 +63,20 @@ export async function cluster(bytesPerTick = 100_000) {
     return member;
   };
   const [n1, n2, n3] = [memberOf(0), memberOf(1), memberOf(2)];
-  for (const member of [n1, n2, n3]) await member.start();
-  await pass(8000);
-  expect(n1.node.status().leaderId).toBe('n1');
   const add = async (count: number) => {
     for (let done = 0; done < count; done += 1) await finish(n1.node.propose(ADD));
   };
   return { n1, n2, n3, wires, timeline: world.timeline, problems, pass, finish, add };
+}
+
+/** n1 leads. */
+export async function cluster(bytesPerTick = 100_000) {
+  const created = machines({ bytesPerTick });
+  const { n1, n2, n3, pass } = created;
+  for (const member of [n1, n2, n3]) await member.start();
+  await pass(8000);
+  expect(n1.node.status().leaderId).toBe('n1');
+  return created;
 }
 
 /** n3 is down, and lacks more than the log holds. */

@@ -7,7 +7,9 @@ import { branches as followerBranches } from '../../../generated/follower-progre
 import { branches } from '../../../generated/server/branches.ts';
 import { followerProgressMachine } from '../../../spec/machines/follower-progress.machine.ts';
 import { serverMachine } from '../../../spec/machines/server.machine.ts';
+import { drawSvg } from '../../../tools/generate/chart/draw-svg.ts';
 import { emitCharts } from '../../../tools/generate/chart/emit-chart.ts';
+import { layOut } from '../../../tools/generate/chart/lay-out.ts';
 import { translate } from '../../../tools/generate/generate.ts';
 import { SpecSource } from '../../../tools/generate/spec-source.ts';
 import { SpecFixture } from './spec-fixture.ts';
@@ -18,9 +20,9 @@ const charts = [
   { machine: followerProgressMachine, table: followerBranches },
 ];
 
-/** True if the branch only ignores its event. The picture does not show it. */
-const isIgnored = ({ target, actions, looksAgain }: Branch) =>
-  target === null && actions.length === 0 && !looksAgain;
+/** True if the branch only ignores its event, and has no guard. The picture does not show it. */
+const isIgnored = ({ guard, target, actions, looksAgain }: Branch) =>
+  guard === null && target === null && actions.length === 0 && !looksAgain;
 
 interface Node {
   readonly path: readonly string[];
@@ -40,6 +42,19 @@ it('a chart whose root has only transitions with a target is drawn', async () =>
   const files = await translate(new SpecSource(fixture.root), [(_source, read) => emitCharts(read)]);
 
   expect(files.find(({ path }) => path === 'gate.svg')?.text).toContain('in every state');
+});
+
+it('names with markup, quotation marks and control characters stay text', async () => {
+  const name = 'a" onclick="x <b>&\u202e\n';
+  const line = { mark: 'event', trigger: name, effects: [{ text: name, branches: [] }] } as const;
+  const flags = { isInitial: false, isFinal: false, isEverywhere: false };
+  const box = { id: name, title: name, citation: '', lines: [line], children: [], ...flags };
+
+  const picture = drawSvg(await layOut({ name, boxes: [box], arrows: [] }), false);
+
+  expect(picture).not.toMatch(/onclick="|<b>/);
+  const shown = 'a&quot; onclick=&quot;x &lt;b&gt;&amp;\\u202e\\n';
+  expect(wordsIn(picture).map(({ text }) => text)).toEqual([shown, shown, shown]);
 });
 
 describe.each(charts)('the picture of $machine.id', ({ machine, table }) => {
@@ -63,8 +78,22 @@ describe.each(charts)('the picture of $machine.id', ({ machine, table }) => {
       const drawn = own.map(([, , inside]) => inside).join('\n');
       const says = (names: readonly string[]) => names.every((name) => drawn.includes(name));
       const told = says([on.replace('after ', '')]) || (actions.length > 0 && says(actions));
-      const holds = on === 'always' && says(guard?.match(/\w+/g) ?? []);
+      const holds = (on === 'always' || drawn.includes('ignored')) && says(guard?.match(/\w+/g) ?? []);
       expect(told || holds, `branch ${number}: ${drawn}`).toBe(true);
+    }
+  });
+
+  it('shows the whole guard of each branch in its group, and "else" for one that follows others', () => {
+    const groups = [...picture.matchAll(/<g data-branch="([\d ]+)">\n([\s\S]*?)<\/g>/g)];
+
+    for (const { number, state, on, guard } of table.filter((branch) => !isIgnored(branch))) {
+      const own = groups.filter(([, numbers = '']) => numbers.split(' ').includes(String(number)));
+      const words = own
+        .flatMap(([, , inside = '']) => wordsIn(inside))
+        .flatMap(({ text }) => text.split(/\W+/));
+      const isLater = table.slice(0, number).some((other) => other.state === state && other.on === on);
+      const expected = guard?.match(/\w+/g) ?? (isLater ? ['else'] : []);
+      expect(words, `${state} ${on}`).toEqual(expect.arrayContaining(expected));
     }
   });
 

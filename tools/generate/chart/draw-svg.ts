@@ -1,5 +1,6 @@
 /** Writes a laid-out chart as SVG. The inspector runs this in the browser. */
 
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { Area, LaidOutChart, PlacedArrow, PlacedBox, Point } from './lay-out.ts';
 import type { BranchNumbers, Mark } from './read-drawing.ts';
 import { STYLE } from './svg-style.ts';
@@ -27,7 +28,7 @@ const MARKS: Readonly<Record<Mark, string>> = {
 
 /** The SVG works on light and dark backgrounds, and needs no script, web font or CSS variable. */
 export function drawSvg(chart: LaidOutChart, hasLegend = true): string {
-  const { width, name } = chart;
+  const [width, name] = [chart.width, visibleText(chart.name)];
   const height = chart.height + (hasLegend ? LEGEND_HEIGHT : 0);
   const size = `${width} ${height}`;
   const sides = `width="${width}" height="${height}"`;
@@ -128,7 +129,7 @@ function drawMark(mark: Mark, x: number, baseline: number): string {
 }
 
 function word(kind: string, x: number, y: number, text: string): string {
-  return `<text class="${kind}" x="${number(x)}" y="${number(y)}">${escaped(text)}</text>`;
+  return `<text class="${kind}" x="${number(x)}" y="${number(y)}">${escaped(visibleText(text))}</text>`;
 }
 
 /** A rounded corner, limited by the length of the lines on both sides. */
@@ -167,6 +168,11 @@ function number(value: number): string {
   return String(Math.round(value * 10) / 10);
 }
 
+/** For the content of an element and for an attribute. The inspector draws the charts of any program. */
 function escaped(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  return text
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replaceAll('"', '&quot;');
 }

@@ -66,21 +66,19 @@ function linesOf(state: ChartState): readonly BoxLine[] {
   return [...lines.values()].filter((line) => line.effects.length > 0);
 }
 
-/** A short label for the branch; empty if it only ignores the event. */
-function effectsOf({
-  number,
-  source,
-  target,
-  trigger,
-  guard,
-  actions,
-  looksAgain,
-}: Branch): readonly Effect[] {
+/** The label of a branch. Empty if it always ignores the event. */
+function effectsOf(branch: Branch): readonly Effect[] {
+  const { number, source, target, guard, actions, looksAgain } = branch;
   const where = target === undefined ? '' : target === source ? '↻' : `→ ${stateKey(target)}`;
-  const named = [...actions, ...(looksAgain ? ['again'] : [])].join(', ');
-  const condition = trigger.kind === 'always' ? guardText(guard) : '';
-  const text = [condition, named, where].filter((part) => part !== '').join(' ');
-  return text === '' ? [] : [{ text, branches: [number] }];
+  const effect = `${[...actions, ...(looksAgain ? ['again'] : [])].join(', ')} ${where}`.trim();
+  if (effect === '' && guard === undefined) return [];
+  return [{ text: `${conditionText(branch)} ${effect || 'ignored'}`.trim(), branches: [number] }];
+}
+
+/** A branch without a guard would look unconditional, even if others are tried before it. */
+function conditionText({ source, number, guard }: Branch): string {
+  const isFirst = source.lists.some(({ branches }) => branches[0]?.number === number);
+  return guard === undefined && !isFirst ? '[else]' : guardText(guard);
 }
 
 function namedOf(actions: readonly string[]): readonly Effect[] {
@@ -90,12 +88,14 @@ function namedOf(actions: readonly string[]): readonly Effect[] {
 function arrowsOf(state: ChartState): readonly Arrow[] {
   return branchesOf(state)
     .filter(({ branch }) => isArrow(branch))
-    .map(({ branch }) => arrowOf(branch));
+    .map(({ branch }) => labelledArrowOf(branch, conditionText(branch)));
 }
 
-export function arrowOf({ number, source, target, trigger, guard }: Branch): Arrow {
+export const arrowOf = (branch: Branch): Arrow => labelledArrowOf(branch, guardText(branch.guard));
+
+function labelledArrowOf({ number, source, target, trigger }: Branch, condition: string): Arrow {
   const mark = marks[trigger.kind];
-  const text = [mark === 'always' ? '' : triggerKey(trigger), guardText(guard)].join(' ').trim();
+  const text = [mark === 'always' ? '' : triggerKey(trigger), condition].join(' ').trim();
   return { from: idOf(source), to: idOf(target as ChartState), lines: [{ mark, text, branches: [number] }] };
 }
 

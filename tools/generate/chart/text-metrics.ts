@@ -95,10 +95,12 @@ function effectRows(effects: readonly Effect[]): readonly Effect[] {
   );
 }
 
-/** Breaks at spaces, before a guard rather than within it. */
+/** Breaks at spaces, before or after a guard rather than within it. */
 function fold(text: string, width: number): readonly string[] {
   if (text.length <= width) return [text];
   const guard = text.indexOf('[');
   if (guard > 0) return [...fold(text.slice(0, guard - 1), width), ...fold(text.slice(guard), width)];
+  const end = text.indexOf('] ') + 1;
+  if (end > 0) return [...fold(text.slice(0, end), width), ...fold(text.slice(end + 1), width)];
   return wrapAnsi(text, width).split('\n');
 }

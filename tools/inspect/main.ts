@@ -36,7 +36,8 @@ async function main(words: readonly string[]): Promise<void> {
       : '';
   console.log(`The inspector ${shown} at ${server.url}${opened}`);
   if (settings.stately) console.log(statelyNotice(server.url, settings.statelyValues));
-  if (spec !== null) console.log('Save a file in spec/. The results appear here, and in the inspector.');
+  const task = spec?.hasEarlierEdit ? 'Checking the edit in spec/' : 'Save a file in spec/';
+  if (spec !== null) console.log(`${task}. The results appear here, and in the inspector.`);
   const [kind, addresses] =
     settings.hosts.length > 0 ? ['Hosts', settings.hosts] : ['Servers', settings.endpoints];
   console.log(`${kind}: ${addresses.join(', ') || 'none'}. Press Ctrl-C to stop.`);
@@ -52,7 +53,8 @@ async function watchOwnSpec() {
   const watch = new SpecWatch(repository);
   let last: SpecEdit | undefined;
   watch.listen((edit) => {
-    if (edit.id !== last?.id) console.log(`\n─── spec/ was saved at ${new Date().toLocaleTimeString()} ───`);
+    const isSaved = last === undefined ? !watch.hasEarlierEdit : edit.id !== last.id;
+    if (isSaved) console.log(`\n─── spec/ was saved at ${new Date().toLocaleTimeString()} ───`);
     for (const part of ['paths', 'output'] as const)
       if (edit[part] && edit[part] !== last?.[part]) console.log(`\n${edit[part].trim()}`);
     last = edit;

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { RESULTS, unedited, WatchedCopy } from './watched-copy.ts';
 
-it('all path tests run once the edit is undone', async () => {
-  const watched = await WatchedCopy.open();
+it('an edit from before the start gets its verdict, and all path tests run once it is undone', async () => {
+  const watched = await WatchedCopy.open(unedited.replace("'voteIsFree', ", ''));
   onTestFinished(() => watched.close());
-  await watched.save(unedited.replace("'voteIsFree', 'logIsUpToDate'", "'logIsUpToDate'"), ...RESULTS);
+  expect(await watched.prints(...RESULTS)).toContain('SAFETY VIOLATION');
 
   const output = await watched.save(unedited, ...RESULTS);
 

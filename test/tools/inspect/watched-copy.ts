@@ -15,23 +15,31 @@ export class WatchedCopy {
   readonly #spec = new CopiedSpec('copied');
   readonly #watch: Subprocess;
 
-  private constructor() {
+  private constructor(chart: string) {
     for (const words of [['init'], ['add', 'spec', 'generated'], ['commit', '--message', 'unedited']])
       execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...words], {
         cwd: this.#spec.folder,
         stdio: 'pipe',
       });
+    writeFileSync(join(this.#spec.folder, CHART), chart);
     this.#watch = this.start('tools/inspect/main.ts', '--watch', '--port', '0', '--endpoints', '');
   }
 
-  static async open(): Promise<WatchedCopy> {
-    const copy = new WatchedCopy();
+  /** `chart` is saved before the start. */
+  static async open(chart = unedited): Promise<WatchedCopy> {
+    const copy = new WatchedCopy(chart);
     await copy.#watch.until(() => copy.#watch.stdout.includes('Ctrl-C'));
     return copy;
   }
 
   start(...words: string[]): Subprocess {
     return new Subprocess([process.execPath, '--import', 'tsx', ...words], { cwd: this.#spec.folder });
+  }
+
+  /** Resolves with all output, once it matches all patterns. */
+  prints(...patterns: RegExp[]): Promise<string> {
+    const watch = this.#watch;
+    return watch.until(() => patterns.every((pattern) => pattern.test(watch.stdout)) && watch.stdout);
   }
 
   /** Saves the chart, and resolves with the output for that save once it matches all patterns. */

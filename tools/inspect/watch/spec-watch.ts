@@ -5,9 +5,11 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
+import { isOutOfDate } from '../../generate/spec-digest.ts';
 import { type Watch, watchSpec } from '../../generate/watch.ts';
 import { isEditorFile } from '../../lib/source-file.ts';
 import { bundleProgram } from '../../verification/verify/safety/search-program.ts';
+import { baseOfEdit } from '../../verification/verify/safety/spec-edit.ts';
 import type { SpecBuild, SpecEdit } from './edit-progress.ts';
 import { GeneratorProcess, runTool } from './spec-process.ts';
 
@@ -17,6 +19,8 @@ type Report = (progress: Partial<SpecEdit>) => void;
 const PATH_TESTS = 'tools/inspect/watch/edited-paths.ts';
 
 export class SpecWatch {
+  /** True if spec/ was edited before the start. That edit is checked at once. */
+  readonly hasEarlierEdit: boolean;
   readonly #root: string;
   readonly #listeners = new Set<Listener>();
   readonly #generator: GeneratorProcess;
@@ -28,14 +32,16 @@ export class SpecWatch {
   /** What the generator has written for saves that were cancelled before their report. */
   readonly #unreported = new Set<string>();
   /** Resolves when the last check has finished and its processes have exited. Never rejects. */
-  #checking: Promise<unknown>;
+  #checking: Promise<unknown> = Promise.resolve();
 
   /** `root` contains spec/, generated/ and tools/. */
   constructor(root: string) {
     this.#root = root;
-    this.#sources = sourcesIn(root);
+    this.hasEarlierEdit = baseOfEdit(root) === 'HEAD' || isOutOfDate(root);
+    this.#sources = this.hasEarlierEdit ? {} : sourcesIn(root);
     this.#watch = this.#startWatching();
     this.#generator = new GeneratorProcess(root);
+    if (this.hasEarlierEdit) return;
     // Both do work now that they would otherwise do after the first save.
     const { signal } = this.#abort;
     this.#checking = Promise.allSettled([

@@ -7,6 +7,7 @@ import { App } from './app.tsx';
 import { serversAreShown } from './lazy-component.tsx';
 import { beginPlayback } from './playback.ts';
 import { openAddress, openFiles } from './sources/open.ts';
+import { showError } from './view-state.ts';
 
 await openAddress();
 render(<App />, document.body);
@@ -19,6 +20,9 @@ addEventListener('keydown', async (event) => (await keyboard).takeKey(event));
 
 addEventListener('dragover', (event) => event.preventDefault());
 addEventListener('drop', (event) => {
+  const files = [...(event.dataTransfer?.files ?? [])];
+  if (files.length === 0 && event.target instanceof HTMLInputElement) return;
   event.preventDefault();
-  void openFiles([...(event.dataTransfer?.files ?? [])]);
+  if (files.length > 0) void openFiles(files);
+  else showError('Cannot open what you dropped: it is not a file. Drop trace files, such as n1.ndjson.');
 });

@@ -9,7 +9,6 @@ import { openRunningCluster } from './sources/open-simulation.ts';
 import * as state from './view-state.ts';
 
 const TourMenu = lazyComponent(async () => (await import('./tours/tour-menu.tsx')).TourMenu);
-const sharing = () => import('./sources/share.ts');
 
 export function TopBar() {
   const source = state.source.value;
@@ -29,19 +28,16 @@ export function TopBar() {
       )}
       <ViewSwitch />
       <div class="run-actions">
+        {source !== null && source.kind !== 'live' && (
+          <CopyButton title="Copy a link to this moment" action="share" text="Share" />
+        )}
         {source?.playground != null && (
-          <>
-            <Button title="Copy a link to this moment" onClick={async () => (await sharing()).share()}>
-              Share
-            </Button>
-            <Button
-              class="copy-scenario"
-              title="Copy the commands as a script for test/spec/scenarios"
-              onClick={async () => (await sharing()).copyScenario()}
-            >
-              Copy as scenario
-            </Button>
-          </>
+          <CopyButton
+            class="copy-scenario"
+            title="Copy the commands as a script for test/spec/scenarios"
+            action="copyScenario"
+            text="Copy as scenario"
+          />
         )}
         <Button title="Legend and shortcuts (?)" onClick={setting(state.isHelpOpen, true)}>
           Help
@@ -51,6 +47,24 @@ export function TopBar() {
         ☰
       </Button>
     </header>
+  );
+}
+
+interface CopyProps {
+  readonly action: 'share' | 'copyScenario';
+  readonly text: string;
+  readonly title: string;
+  readonly class?: string;
+}
+
+/** Says what it has done, until it loses the focus. */
+function CopyButton({ action, text, ...rest }: CopyProps) {
+  const [result, setResult] = useState<string | null>(null);
+  const copy = async () => (await import('./sources/share.ts'))[action]().then(setResult, state.showError);
+  return (
+    <Button {...rest} aria-live="polite" onClick={copy} onBlur={() => setResult(null)}>
+      {result ?? text}
+    </Button>
   );
 }
 
@@ -99,7 +113,11 @@ function SourceButtons() {
         hidden
         multiple
         accept=".ndjson,.jsonl,.txt,.gz"
-        onChange={({ currentTarget }) => openFiles([...(currentTarget.files ?? [])])}
+        onChange={({ currentTarget }) => {
+          void openFiles([...(currentTarget.files ?? [])]);
+          // Otherwise choosing the same files again would not be a change.
+          currentTarget.value = '';
+        }}
       />
     </nav>
   );

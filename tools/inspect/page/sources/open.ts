@@ -1,6 +1,6 @@
 /** Opens the source that the user or the URL selects. Each source's code is loaded on demand. */
 
-import { errorMessage, goTo, showError, view } from '../view-state.ts';
+import { chosenActor, errorMessage, goTo, showError, view } from '../view-state.ts';
 import { openRunningCluster, simulate } from './open-simulation.ts';
 
 /** The inspector's server announces its routes in <meta> tags. Undefined if it has no such route. */
@@ -9,25 +9,36 @@ export const routeOf = (name: 'watch' | 'health' | 'traces' | 'edits') =>
 
 const traceFiles = () => import('./trace-files.ts');
 
-export const showLive = (route: string) => import('./live.ts').then(({ openLive }) => openLive(route));
+/** `onHealth` is called when the first sample arrives. Other XState programs have none. */
+export async function showLive(route: string, onHealth = () => {}): Promise<void> {
+  (await import('./live.ts')).openLive(route);
+  const health = routeOf('health');
+  if (health !== undefined) (await import('../health/health-state.ts')).followHealth(health, onHealth);
+}
 
 /** `step` counts from 0. */
-export const startTour = (name: string, step = 0) =>
-  import('./tour-list.ts').then(({ takeTour }) => takeTour(name, step)).catch(showError);
+const openTour = async (name: string, step: number) => (await import('./tour-list.ts')).takeTour(name, step);
+
+export const startTour = (name: string, step = 0) => openTour(name, step).catch(showError);
 
 export const openFiles = (files: readonly File[]) =>
   traceFiles()
     .then(({ openTraceFiles }) => openTraceFiles(files))
     .catch(showError);
 
-/** The parameters `at=120` and `view=time` in the URL's fragment select the moment and the view. */
+/** The parameters `at=120`, `server=n2` and `view=time` in the URL's fragment select what is shown. */
 export async function openAddress(): Promise<void> {
-  const parameters = new URLSearchParams(location.hash.slice(1));
+  const { href, hash } = location;
+  const parameters = new URLSearchParams(hash.slice(1));
   const name = parameters.get('view');
   if (name === 'health' || name === 'now' || name === 'time') view.value = name;
   try {
+    const at = integerIn(parameters, 'at');
     await openSource(parameters);
-    if (parameters.has('at')) goTo(Number(parameters.get('at')));
+    // Opening a source has cleared the fragment.
+    history.replaceState(null, '', href);
+    if (at !== null) goTo(at);
+    if (parameters.has('server')) chosenActor.value = parameters.get('server');
   } catch (error) {
     openRunningCluster();
     const reason = String(error instanceof Error ? error.message : error).replace(/\.?$/, '.');
@@ -35,26 +46,30 @@ export async function openAddress(): Promise<void> {
   }
 }
 
+/** Null if the parameter is absent. */
+function integerIn(parameters: URLSearchParams, name: string): number | null {
+  const text = parameters.get(name);
+  if (text !== null && !/^-?\d+$/.test(text))
+    throw new Error(`${name} must be a whole number, not "${text}".`);
+  return text === null ? null : Number(text);
+}
+
 /**
  * `#tour=figure-8`, `#run=…`, `#trace=…` or `#simulation`. The default is the server's trace files, or else
  * the live cluster, or else a self-running simulation.
  */
 async function openSource(parameters: URLSearchParams): Promise<void> {
-  const [tour, run, trace] = [parameters.get('tour'), parameters.get('run'), parameters.get('trace')];
-  if (trace !== null) return await (await traceFiles()).openLinkedTrace(trace);
+  const [tour, run, linked] = [parameters.get('tour'), parameters.get('run'), parameters.getAll('trace')];
+  if (linked.length > 0) return await (await traceFiles()).openLinkedTrace(linked);
   if (run !== null) return await (await import('./share.ts')).openSharedRun(run);
-  if (tour !== null) return await startTour(tour, Number(parameters.get('step') ?? 1) - 1);
+  if (tour !== null) return await openTour(tour, (integerIn(parameters, 'step') ?? 1) - 1);
   if (parameters.has('simulation')) return simulate(['cluster n1 n2 n3']);
-  const [live, traces, health] = [routeOf('watch'), routeOf('traces'), routeOf('health')];
+  const [live, traces] = [routeOf('watch'), routeOf('traces')];
   if (live === undefined) return openRunningCluster();
   // A long trace is shown while it loads.
   if (traces !== undefined) return void (await traceFiles()).openServedTraces(traces).catch(showError);
-  await showLive(live);
-  if (health === undefined) return;
-  const { followHealth } = await import('../health/health-state.ts');
   const opensHealth = document.querySelector('meta[name=view][content=now]') === null;
-  // Switches to Health only once a sample arrives, because other XState programs have none.
-  followHealth(health, () => {
+  await showLive(live, () => {
     if (opensHealth && !parameters.has('view')) view.value = 'health';
   });
 }

@@ -1,70 +1,83 @@
 /** Copies a link to the shown run, or its script, and opens such links. */
 
+import { bytesOf, toBase64 } from '../../../trace/base64.ts';
 import { Playground } from '../../playground/playground.ts';
 import { currentStep } from '../tours/tour-state.ts';
-import { editedSpec, shownMoment, source, timeline, view } from '../view-state.ts';
+import { editedSpec, explainedServer, shownMoment, source, view } from '../view-state.ts';
 import { openSimulation, simulate } from './open-simulation.ts';
 
-const script = () => source.value?.playground?.script() ?? '';
-
-export const copyScenario = () => copy(script());
-
-export async function share(): Promise<void> {
-  const fragment = await shownFragment();
-  if (fragment === null) return save(script());
-  history.replaceState(null, '', `#${fragment}${view.value === 'time' ? '&view=time' : ''}`);
-  await copy(location.href);
-}
-
-/** Saves a file if the page may not use the clipboard. */
-async function copy(text: string): Promise<void> {
-  try {
-    await navigator.clipboard.writeText(text);
-  } catch {
-    save(text);
-  }
-}
-
-function save(text: string): void {
+/** Resolves with what has happened, for the button. Saves a file if the page may not use the clipboard. */
+export async function copyScenario(): Promise<string> {
+  const script = source.value?.playground?.script() ?? '';
+  if (await copy(script)) return 'Copied';
   const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
+  link.href = URL.createObjectURL(new Blob([script], { type: 'text/plain' }));
   link.download = 'run.scenario.txt';
   link.click();
   URL.revokeObjectURL(link.href);
+  return 'Saved';
 }
 
 /** Some applications truncate longer links. */
-const MAX_CHARACTERS = 6_000;
+const SAFE_CHARACTERS = 6_000;
+/** Browsers do not open links that are much longer. */
+const MAX_CHARACTERS = 500_000;
+/** Larger traces never compress to the length of a link. */
+const MAX_TRACE_BYTES = 20_000_000;
+const TOO_LONG = 'Cannot share this run: it is too long for a link. Send its trace files or its scenario.';
 
-/** The URL fragment for the shown run and moment: 'run=…&at=120'. Null if the run is too long for a link. */
-async function shownFragment(): Promise<string | null> {
-  const { playground, kind, tour } = source.value ?? {};
-  if (kind === 'tour') return `tour=${tour?.name}&step=${currentStep.value + 1}`;
-  const inputs = new Blob([playground?.inputs.join('\n') ?? '']).stream();
-  const packed = await new Response(inputs.pipeThrough(new CompressionStream('deflate-raw'))).arrayBuffer();
-  const bytes = String.fromCharCode(...new Uint8Array(packed));
-  const text = btoa(bytes).replaceAll('+', '-').replaceAll('/', '_');
-  if (text.length > MAX_CHARACTERS) return null;
-  // The newest moment is the default.
-  return `run=${text}${shownMoment.value < timeline.value.last ? `&at=${shownMoment.value}` : ''}`;
+/** Resolves with what has happened, for the button. Rejects if the run is too long. */
+export async function share(): Promise<string> {
+  const fragment = await shownFragment();
+  if (fragment.length > MAX_CHARACTERS) throw new Error(TOO_LONG);
+  history.replaceState(null, '', `#${fragment}`);
+  if (!(await copy(location.href))) return 'The link is in the address bar';
+  return fragment.length > SAFE_CHARACTERS ? 'Copied. Some apps truncate such a long link' : 'Copied';
+}
+
+/** False if the page may not use the clipboard. */
+async function copy(text: string): Promise<boolean> {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The URL fragment for what is shown: 'run=…&at=120&server=n2&view=now'. */
+async function shownFragment(): Promise<string> {
+  const { playground, kind, tour, files = [] } = source.value ?? {};
+  if (kind === 'tour') return `tour=${tour?.name}&step=${currentStep.value + 1}&view=${view.value}`;
+  // Read before the first `await`, because the run may be playing.
+  const server = explainedServer.value === null ? '' : `&server=${encodeURIComponent(explainedServer.value)}`;
+  const selection = `at=${shownMoment.value}${server}&view=${view.value}`;
+  if (playground != null) return `run=${await packed(new Blob([playground.inputs.join('\n')]))}&${selection}`;
+  if (files.reduce((bytes, { size }) => bytes + size, 0) > MAX_TRACE_BYTES) throw new Error(TOO_LONG);
+  const traces = await Promise.all(files.map(packed));
+  return [...traces.map((trace) => `trace=${trace}`), selection].join('&');
+}
+
+async function packed(content: Blob): Promise<string> {
+  const stream = content.stream().pipeThrough(new CompressionStream('deflate-raw'));
+  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+  return toBase64(bytes).replaceAll('+', '-').replaceAll('/', '_');
 }
 
 /** Decodes the payload of a link. Rejects with advice if it is truncated or corrupt. */
-export async function commandsIn(text: string): Promise<readonly string[]> {
+export async function unpacked(text: string): Promise<Blob> {
   try {
-    const bytes = atob(text.replaceAll('-', '+').replaceAll('_', '/'));
-    const packed = new Blob([Uint8Array.from(bytes, (character) => character.charCodeAt(0))]).stream();
-    return (await new Response(packed.pipeThrough(new DecompressionStream('deflate-raw'))).text()).split(
-      '\n',
-    );
+    const bytes = bytesOf(text.replaceAll('-', '+').replaceAll('_', '/'));
+    const stream = new Blob([bytes.slice()]).stream().pipeThrough(new DecompressionStream('deflate-raw'));
+    return await new Response(stream).blob();
   } catch (cause) {
     throw new Error('it is incomplete or was changed. Copy the whole link again.', { cause });
   }
 }
 
 /** The link contains a playground's inputs, or its commands if an older version created it. */
-export async function openSharedRun(packed: string): Promise<void> {
-  const lines = await commandsIn(packed);
+export async function openSharedRun(text: string): Promise<void> {
+  const lines = (await (await unpacked(text)).text()).split('\n');
   if (!lines.some((line) => /^\d+@/.test(line))) return simulate(lines);
   const spec = editedSpec.value;
   openSimulation({ spec }, (onMoment) => (spec?.Playground ?? Playground).repeat(lines, { onMoment }));

@@ -76,7 +76,7 @@ describe('a live cluster that allows faults', () => {
     expect(errors).toEqual([]);
   });
 
-  it('transfers leadership, starts an election and accepts a put', async () => {
+  it('transfers leadership, starts an election, and accepts a put and a read', async () => {
     const { page, errors, leader } = await cluster.open();
 
     await page.keyboard.press('t');
@@ -87,7 +87,23 @@ describe('a live cluster that allows faults', () => {
     await page.click('button:text-is("Put")');
 
     await eventually(() => committedWith(page, 'colour').count()).toBe(3);
+    await page.click('button:text-is("Read")');
+    await eventually(() => page.locator('.client-answer').textContent()).toBe(
+      `read colour on ${leader}: "blue"`,
+    );
     expect(errors).toEqual([]);
+  });
+
+  it('takes no shortcut for a server in Health, where none is selected', async () => {
+    const { page } = await cluster.open();
+    await page.getByRole('button', { name: /^Health/ }).click();
+    const request = page.waitForRequest('**/commands');
+
+    await page.keyboard.press('z');
+    await page.keyboard.press('1');
+    await page.keyboard.press('v');
+
+    expect((await request).postData()).toMatch(/^heartbeat/);
   });
 
   it('explains why unsynced writes cannot be lost', async () => {

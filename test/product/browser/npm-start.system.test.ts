@@ -109,7 +109,7 @@ async function askThroughElection(page: Page): Promise<string> {
   }
 }
 
-it('without a leader, the question why stays, and so does the error of a put until there is one', async () => {
+it('without a leader, the question why stays, and so does the error of a put after an election', async () => {
   const { page } = await openStartedCluster();
   await eventually(() => page.locator('[data-server]').count()).toBe(3);
 
@@ -129,5 +129,6 @@ it('without a leader, the question why stays, and so does the error of a put unt
   // Not with the button, because each command of the page clears its last error.
   await page.evaluate(`fetch('commands', { method: 'POST', body: 'restart n1' })`);
   await page.locator('[data-role=leader]').waitFor();
-  expect(await page.getByRole('alert').count()).toBe(0);
+  await eventually(() => page.locator('.client-answer').textContent()).toMatch(/^put x=1 on n3: error: /);
+  expect(await page.getByRole('alert').count()).toBe(1);
 });

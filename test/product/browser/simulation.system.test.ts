@@ -36,7 +36,7 @@ describe('a simulation in the view "Now"', () => {
     await stepUntil(page, async () => (await page.locator('.message .carried').count()) > 0);
     expect(await page.locator('.message .carried').first().textContent()).toBe('colour=blue');
     await stepUntil(page, async () => (await committed.count()) === 3);
-    expect(await clientText(page)).toContain('done');
+    expect(await clientText(page)).toContain('put colour=blue on n1: done');
     expect(errors).toEqual([]);
   });
 
@@ -52,14 +52,21 @@ describe('a simulation in the view "Now"', () => {
     expect(errors).toEqual([]);
   });
 
-  it('shows the value that a client has read until it asks again', async () => {
-    const { page, errors } = await pages.open(...electedLeader, 'propose n1 "x=7"', 'settle', 'read n1');
+  it('reads the key that the user types, and finds and shows a long command in full', async () => {
+    const key = '/registry/pods/kube-system/coredns-5d78c9869d-abcde';
+    const value = `${'v'.repeat(700)}<b>\\u202eend`;
+    const { page, errors } = await pages.open(...electedLeader, `propose n1 "${key}=${value}"`, 'settle');
+    const response = () => page.locator('.client-answer').textContent();
 
-    await stepUntil(page, async () => ((await clientText(page)) ?? '').includes('has read'));
+    await page.fill('[aria-label="Key and value"]', key);
+    await page.click('button:text-is("Read")');
+    await stepUntil(page, async () => (await response())?.endsWith('waiting') === false);
 
-    expect(await clientText(page)).toContain('x=7');
-    for (let count = 0; count < 3; count += 1) await page.keyboard.press('l');
-    expect(await clientText(page)).toContain('x=7');
+    expect(await response()).toBe(`read ${key} on n1: "${value}"`);
+    await page.keyboard.press('/');
+    await page.fill('#search', 'gets abcde <b>\u202eend');
+    await page.keyboard.press('Enter');
+    await eventually(() => page.locator('.step-commands').textContent()).toBe(`${key}=${value}`);
     expect(errors).toEqual([]);
   });
 
@@ -130,16 +137,31 @@ describe('a simulation in the view "Now"', () => {
     await eventually(() => page.locator('p[role=status]').textContent()).toContain('leads term');
   });
 
-  it('stores a small run in its address', async () => {
+  it('stores a run and the selected server in its address, until another source is chosen', async () => {
     const { page } = await pages.open(...electedLeader);
     await page.keyboard.press('v');
+    await page.click('[data-server=n2]');
     const before = page.url();
     await page.click('button:text-is("Share")');
     await eventually(() => page.url()).not.toBe(before);
     const address = page.url();
+    await page.getByRole('button', { name: /^Copied|in the address bar/ }).waitFor();
 
     const again = await openPage(pages.browser, address);
 
     await eventually(() => roleOf(again.page, 'n1')).toBe('leader');
+    await page.getByRole('heading', { name: 'Chart of n2' }).waitFor();
+    await page.click('button:text-is("Simulation")');
+    expect(page.url()).not.toContain('#');
+  });
+
+  it('says what is wrong with a step that is no number, and with dropped text', async () => {
+    const { page } = await openPage(pages.browser, `${pages.address}#tour=figure-8&step=abc`);
+    const alert = () => page.getByRole('alert').textContent();
+    await eventually(alert).toContain('step must be a whole number, not "abc"');
+
+    await page.dispatchEvent('body', 'drop');
+
+    await eventually(alert).toContain('it is not a file');
   });
 });

@@ -31,7 +31,7 @@ it('has one tab stop for servers, links, entries and messages each; arrow keys m
   const { page, errors } = await pages.open(...electedLeader, 'heartbeat n1');
   await page.locator('[data-flight]').first().waitFor();
   await page.focus('button:text-is("Help")');
-  expect(await nextStops(page, 11)).toEqual([
+  expect(await nextStops(page, 12)).toEqual([
     'n1, leader, term 1, voted for itself',
     'Kill',
     'Pause',
@@ -40,6 +40,7 @@ it('has one tab stop for servers, links, entries and messages each; arrow keys m
     'More',
     'Key and value',
     'Put',
+    'Read',
     'n1, entry 1: config, term 1, committed',
     'Cut the link n1–n2',
     'AppendEntriesRequest from n1 to n2, term 1',

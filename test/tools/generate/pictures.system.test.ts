@@ -73,12 +73,13 @@ describe.each(charts)('the picture of $machine.id', ({ machine, table }) => {
   it('shows in the group of a branch what leads to it, or what it does', () => {
     const groups = [...picture.matchAll(/<g data-branch="([\d ]+)">\n([\s\S]*?)<\/g>/g)];
 
-    for (const { number, on, actions, guard } of table.filter((branch) => !isIgnored(branch))) {
+    for (const { number, on, actions, guard, target } of table.filter((branch) => !isIgnored(branch))) {
       const own = groups.filter(([, numbers = '']) => numbers.split(' ').includes(String(number)));
       const drawn = own.map(([, , inside]) => inside).join('\n');
       const says = (names: readonly string[]) => names.every((name) => drawn.includes(name));
-      const told = says([on.replace('after ', '')]) || (actions.length > 0 && says(actions));
-      const holds = (on === 'always' || drawn.includes('ignored')) && says(guard?.match(/\w+/g) ?? []);
+      const effects = actions.length > 0 ? actions : [target?.split('.').at(-1) ?? 'ignored'];
+      const told = says([on.replace('after ', '')]) || says(effects);
+      const holds = on === 'always' && says(guard?.match(/\w+/g) ?? []);
       expect(told || holds, `branch ${number}: ${drawn}`).toBe(true);
     }
   });

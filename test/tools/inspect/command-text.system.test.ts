@@ -7,9 +7,11 @@ import { deletion, ifUnchanged, put, touch } from '../../../runtime/store/build-
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import type { KvCommand } from '../../../runtime/store/requests.ts';
+import { contentOf } from '../../../tools/inspect/run/command-contents.ts';
 import { commandText } from '../../../tools/inspect/run/entry-text.ts';
 
 const textOf = (bytes: Uint8Array) => commandText(Buffer.from(bytes).toString('base64'));
+const wholeTextOf = (bytes: Uint8Array) => contentOf(Buffer.from(bytes).toString('base64'));
 const putX = put(keyOfText('x'), bytesOfText('1'));
 const call = (command: KvCommand) =>
   encodeCommand({ kind: 'call', session: 4, sequence: 9, acknowledged: 8, payload: encodeRequest(command) });
@@ -18,6 +20,37 @@ it('a command with a session has the text of its payload', () => {
   expect(textOf(call(putX))).toBe('x=1');
   expect(textOf(encodeCommand({ kind: 'plain', payload: encodeRequest(putX) }))).toBe('x=1');
   expect(textOf(encodeRequest(deletion(keyOfText('abc'))))).toBe('delete abc');
+});
+
+it.each([
+  ['a\u202eb', 'a\\u202eb'],
+  ['two\nlines', 'two\\nlines'],
+  ['12345678901234567890123', '12345678901234567890123'],
+  ['<b>&amp;', '<b>&amp;'],
+  ['', ''],
+])('the value %j stays text, in a store with or without users and in a simulation', (value, shown) => {
+  const request = put(keyOfText('x'), bytesOfText(value));
+  const withUser = encodeRequest(request, { name: keyOfText('root'), since: 3 });
+
+  const labels = [encodeRequest(request), withUser, bytesOfText(`x=${value}`)].map(textOf);
+
+  expect(labels).toEqual(Array(3).fill(`x=${shown}`));
+  expect(wholeTextOf(withUser)).toBe(`put x=${shown}`);
+});
+
+it('a transaction is shown with all its keys and values, also if they are not UTF-8', () => {
+  const key = keyOfText(`/${'büro'.repeat(20)}`);
+  const request = ifUnchanged(key, 7, put(key, Uint8Array.of(0x6b, 0xff)));
+
+  expect(
+    wholeTextOf(forStore(call({ ...request, failure: [deletion(keyOfText('y'))] }))).split('\n'),
+  ).toEqual([`if mod(/${'büro'.repeat(20)}) = 7`, `then put /${'büro'.repeat(20)}=k\\xff`, 'else delete y']);
+});
+
+it('a put that was cut off shows its key and the beginning of its value', () => {
+  const request = encodeRequest(put(keyOfText('big'), bytesOfText('w'.repeat(30_000))));
+
+  expect(wholeTextOf(request.subarray(0, 20))).toBe('big=wwwwwww');
 });
 
 it('the beginning and the end of a session are named', () => {

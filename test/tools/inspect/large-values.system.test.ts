@@ -20,5 +20,5 @@ it('passes only the beginning of a large value to the page', async () => {
   }
   ending.abort();
   const large = values.filter((value) => value.includes('large'));
-  expect(large.map(({ length }) => length)).toEqual([1500]);
+  expect(large.map(({ length }) => length)).toEqual([12_000]);
 });

@@ -9,6 +9,7 @@ import { LiveControls } from '../../../tools/inspect/controls/live-controls.ts';
 import type { ControlledServer } from '../../../tools/inspect/controls/server-requests.ts';
 import type { ClusterNote } from '../../../tools/inspect/protocol/inspection.ts';
 import { startInspector } from './started-inspector.ts';
+import { watchedNode } from './watched-server.ts';
 
 interface StubServer extends ControlledServer {
   readonly requests: unknown[];
@@ -150,6 +151,27 @@ describe('the controls of a live cluster', () => {
     );
   });
 
+  it('report the response of the server to each put and read, and its error', async () => {
+    const { url: endpoint } = await watchedNode();
+    const responses: string[] = [];
+    const controls = new LiveControls({
+      servers: () => [{ name: 'n1', endpoint }],
+      processes: null,
+      notify: (note) => note.kind === 'client' && note.isResponse && responses.push(note.text),
+    });
+
+    for (const command of ['propose n1 "color=a=\\u202e\\n"', 'read n1 "color"', 'read n1 nokey'])
+      await controls.perform(command);
+    await expect(controls.perform('read n1 ""')).rejects.toThrow('key is not provided');
+
+    expect(responses).toEqual([
+      'put color=a=\\u202e\\n on n1: done',
+      'read color on n1: "a=\\u202e\\n"',
+      'read nokey on n1: no such key',
+      'read on n1: error: etcdserver: key is not provided',
+    ]);
+  });
+
   it('refuse signals to processes of another program', async () => {
     const { controls } = await controlledCluster({ isOurs: false });
 
@@ -164,6 +186,8 @@ describe('the controls of a live cluster', () => {
     ['cut n1 n2', 'Usage: cut n1->n2'],
     ['partition n1', 'Usage: partition n1 n2 | n3'],
     ['elect', 'Usage: elect n1'],
+    ['propose n1 color', 'Usage: propose n1 "key=value"'],
+    ['read n1 "color', 'Usage: read n1 [key]'],
   ])('refuse `%s` with a reason', (command, words) => {
     expect(() => parseLiveCommand(command)).toThrow(words);
   });

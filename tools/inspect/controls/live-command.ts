@@ -12,7 +12,7 @@ export type LiveCommand =
 const serverVerbs = ['crash', 'restart', 'pause', 'resume', 'elect', 'heartbeat', 'snapshot'] as const;
 type ServerVerb = (typeof serverVerbs)[number];
 
-/** The key that `propose` and `read` use if none is given. */
+/** The key that `read` uses if none is given. */
 const DEFAULT_KEY = 'x';
 
 const usages: Readonly<Record<string, string>> = {
@@ -49,8 +49,8 @@ function commandOf(verb: string, words: readonly string[]): LiveCommand | null {
   if (verb === 'partition') return partitionOf(words);
   if (server === undefined || more.length > 0) return null;
   if (verb === 'transfer') return { verb, server, target: word ?? null };
-  if (verb === 'read') return { verb, server, key: word ?? DEFAULT_KEY };
-  if (verb === 'propose') return word === undefined ? null : { verb, server, ...pairIn(word) };
+  if (verb === 'read') return readOf(server, unquoted(word ?? DEFAULT_KEY));
+  if (verb === 'propose') return putOf(server, unquoted(word ?? ''));
   if (word !== undefined) return null;
   return verb === 'cut' || verb === 'mend' ? linkIn(verb, server) : { verb: verb as ServerVerb, server };
 }
@@ -68,11 +68,20 @@ function partitionOf(words: readonly string[]): LiveCommand | null {
   return sides.length > 1 && sides.every((side) => side.length > 0) ? { verb: 'partition', sides } : null;
 }
 
-/** Parses "x=1". A string without `=` is a value for the default key. */
-function pairIn(word: string): { readonly key: string; readonly value: string } {
-  const text = word.startsWith('"') ? (JSON.parse(word) as string) : word;
-  const position = text.indexOf('=');
-  return position < 1
-    ? { key: DEFAULT_KEY, value: text }
-    : { key: text.slice(0, position), value: text.slice(position + 1) };
+const readOf = (server: string, key: string | null): LiveCommand | null =>
+  key === null ? null : { verb: 'read', server, key };
+
+/** The key ends at the first `=`. */
+function putOf(server: string, pair: string | null): LiveCommand | null {
+  const [, key, value = ''] = /^([^=]*)=(.*)$/s.exec(pair ?? '') ?? [];
+  return key === undefined ? null : { verb: 'propose', server, key, value };
+}
+
+/** Null if the word begins with a quotation mark, but is not a JSON string. */
+function unquoted(word: string): string | null {
+  try {
+    return word.startsWith('"') ? (JSON.parse(word) as string) : word;
+  } catch {
+    return null;
+  }
 }

@@ -3,6 +3,7 @@
 import type { ProcessFaults } from '../../../runtime/server/command-line/start/local-cluster.ts';
 import { isCut, partitionNote } from '../protocol/cut-links.ts';
 import type { ClusterNote, Partition } from '../protocol/inspection.ts';
+import { clientNote, readResponse, type SentRequest } from './client-notes.ts';
 import { type LiveCommand, parseLiveCommand } from './live-command.ts';
 import { type ControlledServer, put, read, requestFault, UnreachableServerError } from './server-requests.ts';
 
@@ -16,6 +17,7 @@ export interface LiveControlsOptions {
 }
 
 type ServerCommand = Extract<LiveCommand, { readonly server: string }>;
+type ClientCommand = Extract<LiveCommand, { readonly key: string }>;
 
 const NOT_STARTED_HERE =
   'this inspector has not started it. Send the signal yourself (kill -9, -STOP, -CONT), or start the cluster with ' +
@@ -29,6 +31,7 @@ export class LiveControls {
   /** The paused servers. They are sent no requests, which would hang until they resume. */
   readonly #paused = new Set<string>();
   #sendingCuts: Promise<unknown> = Promise.resolve();
+  #requests = 0;
 
   constructor(options: LiveControlsOptions) {
     this.#options = options;
@@ -39,6 +42,7 @@ export class LiveControls {
     const command = parseLiveCommand(text);
     this.#checkServersExist(command);
     this.#options.notify({ kind: 'command', text: text.trim() });
+    if ('key' in command) return this.#request(command);
     if ('server' in command) return this.#commandServer(command);
     this.#cuts = partitionAfter(this.#cuts, command);
     await this.#sendCutsToAll(this.#options.servers());
@@ -58,16 +62,13 @@ export class LiveControls {
     return sent;
   }
 
-  async #commandServer(command: ServerCommand): Promise<void> {
+  async #commandServer(command: Exclude<ServerCommand, ClientCommand>): Promise<void> {
     const { verb, server: name } = command;
     if (verb === 'crash' || verb === 'restart' || verb === 'pause' || verb === 'resume')
       return this.#signal(verb, name);
-    if (this.#paused.has(name)) throw new Error(`${name} is paused and cannot respond. Resume it first.`);
-    const server = this.#serverNamed(name);
+    const server = this.#awakeServer(name);
     try {
-      if (verb === 'propose') await put(server, command.key, command.value);
-      else if (verb === 'read') this.#reportRead(name, command.key, await read(server, command.key));
-      else if (verb === 'transfer') await requestFault(server, { order: verb, to: command.target });
+      if (verb === 'transfer') await requestFault(server, { order: verb, to: command.target });
       else await requestFault(server, { order: verb });
     } catch (thrown) {
       throw new Error(`${verb} ${name}: ${(thrown as Error).message}`, { cause: thrown });
@@ -107,10 +108,32 @@ export class LiveControls {
     }
   }
 
-  #reportRead(name: string, key: string, value: string | null): void {
-    const text =
-      value === null ? `${name} returns: ${key} does not exist.` : `${name} returns: ${key} is "${value}".`;
-    this.#options.notify({ kind: 'story', text });
+  /** Sends a put or a read, and tells every browser the server's response or error. */
+  async #request(command: ClientCommand): Promise<void> {
+    const { server: name, key } = command;
+    const isPut = command.verb === 'propose';
+    this.#requests += 1;
+    const request: SentRequest = {
+      id: this.#requests,
+      server: name,
+      verb: isPut ? 'put' : 'read',
+      argument: isPut ? `${key}=${command.value}` : key,
+    };
+    const report = (response: string | null) => this.#options.notify(clientNote(request, response));
+    report(null);
+    try {
+      const server = this.#awakeServer(name);
+      if (isPut) await put(server, key, command.value);
+      report(isPut ? 'done' : readResponse(await read(server, key)));
+    } catch (thrown) {
+      report(`error: ${(thrown as Error).message}`);
+      throw thrown;
+    }
+  }
+
+  #awakeServer(name: string): ControlledServer {
+    if (this.#paused.has(name)) throw new Error(`${name} is paused and cannot respond. Resume it first.`);
+    return this.#serverNamed(name);
   }
 
   #serverNamed(name: string): ControlledServer {

@@ -6,6 +6,7 @@ import {
   reasonOf,
   ServerRefusalError,
 } from '../../../runtime/server/command-line/client/cluster-client.ts';
+import { textOfBytes } from '../run/command-contents.ts';
 
 /** Longer than a server takes to report an unknown outcome. */
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -44,7 +45,7 @@ export async function put(server: ControlledServer, key: string, value: string):
 export async function read(server: ControlledServer, key: string): Promise<string | null> {
   const response = await post(server, '/v3/kv/range', { key: base64(key) });
   const [found] = (response as { kvs?: readonly { value?: string }[] }).kvs ?? [];
-  return found === undefined ? null : Buffer.from(found.value ?? '', 'base64').toString();
+  return found === undefined ? null : textOfBytes(Buffer.from(found.value ?? '', 'base64'));
 }
 
 async function post(

@@ -5,6 +5,7 @@
  */
 
 import './layout.css';
+import { visibleLines } from '../../../runtime/base/visible-text.ts';
 import { CloseButton, setting } from './button.tsx';
 import { lazyComponent } from './lazy-component.tsx';
 import { ActionBar, NowView } from './now/now-view.tsx';
@@ -30,7 +31,7 @@ export function App() {
       <TopBar />
       {errorMessage.value !== null && (
         <p class="error-message heading" role="alert">
-          <span>{errorMessage.value}</span>
+          <span>{visibleLines(errorMessage.value)}</span>
           <CloseButton label="Close" onClick={setting(errorMessage, null)} />
         </p>
       )}

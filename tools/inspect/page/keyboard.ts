@@ -64,7 +64,8 @@ const keysOf = (actions: readonly Action[]) =>
 
 export const clusterKeys: Keys = {
   'The selected server': [
-    ['p', 'put the value that is in the client field', putEntered],
+    ['p', 'put the value that is in the client field', () => press('[type=submit]')],
+    ['r', 'read the key that is in the client field', () => press('.read')],
     ...keysOf(serverActions),
   ],
   Links: [
@@ -78,13 +79,19 @@ export const clusterKeys: Keys = {
   ],
 };
 
-const allKeys = Object.values({ ...generalKeys, ...clusterKeys }).flat();
+/** A key acts only on what is shown. Health shows neither the run nor the selected server. */
+function activeKeys() {
+  if (state.view.value === 'health') return generalKeys['What is shown'] ?? [];
+  return Object.values({ ...generalKeys, ...(state.isOtherProgram.value ? {} : clusterKeys) }).flat();
+}
 
 export function takeKey(event: KeyboardEvent): void {
   if (event.ctrlKey || event.metaKey || event.altKey || event.key === 'Tab' || isTaken(event)) return;
-  const act = isSearchAwaited ? () => typeForSearch(event) : allKeys.find(([key]) => key === event.key)?.[2];
+  const shortcut = activeKeys().find(([key]) => key === event.key);
+  const act = isSearchAwaited ? () => typeForSearch(event) : shortcut?.[2];
   if (act === undefined) return;
-  event.preventDefault();
+  // The browser closes an open menu with Escape.
+  if (event.key !== 'Escape') event.preventDefault();
   act();
 }
 
@@ -96,9 +103,9 @@ function isTaken({ target, key }: KeyboardEvent): boolean {
   return target.matches('button, summary, a, [role=button]') && (key === ' ' || key === 'Enter');
 }
 
-/** Submits the client's form, which decides which server gets the put. */
-function putEntered(): void {
-  document.querySelector<HTMLFormElement>('form.put')?.requestSubmit();
+/** Presses a button of the client's form, which decides which server gets the request. */
+function press(button: string): void {
+  document.querySelector<HTMLElement>(`form.put ${button}`)?.click();
 }
 
 function toStep(direction: 1 | -1): void {

@@ -28,7 +28,7 @@ interface Input {
 
 /** Parses '17@120 crash n1'. Returns an empty list for any other string. */
 export function readInput(text: string): readonly Input[] {
-  const [, count, atMs, command = null] = /^(\d+)@(\d+)(?: (.*))?$/.exec(text) ?? [];
+  const [, count, atMs, command = null] = /^(\d+)@(\d+)(?: (.*))?$/s.exec(text) ?? [];
   return count === undefined ? [] : [{ count: Number(count), atMs: Number(atMs), command }];
 }
 

@@ -17,6 +17,7 @@ import { History, readInput } from './command-history.ts';
 import { PeriodicClient } from './periodic-client.ts';
 import { messagesOf, type PlaygroundMessage, type PlaygroundServer, serversOf } from './playground-view.ts';
 import { type Due, Schedule } from './scheduled-events.ts';
+import { SimulatedClient } from './simulated-client.ts';
 import { TracedCores } from './traced-cores.ts';
 
 export interface PlaygroundOptions {
@@ -50,9 +51,11 @@ export class Playground {
   readonly #schedule: Schedule;
   readonly #traced: TracedCores;
   readonly #client: PeriodicClient | null;
+  readonly #userClient = new SimulatedClient();
   #cluster: ScenarioCluster | null = null;
   #now = 0;
-  #isManual = true;
+  /** The current command. Null if the playground runs it by itself. */
+  #manual: Command | null = null;
   /** The number of steps of all servers. */
   #steps = 0;
   /** Steps and notes of the current command. They are published only if the command was valid. */
@@ -67,7 +70,7 @@ export class Playground {
       nowMs: () => this.#now,
       beforeStep: () => this.#beginStep(),
       onLine: (server, line) => this.#schedule.follow(server, line, this.#now),
-      onMoment: (one) => this.#moments.push(one),
+      onMoment: (one) => this.#takeTraced(one),
     });
   }
 
@@ -193,7 +196,7 @@ export class Playground {
   #execute(text: string, isManual: boolean): void {
     const command = parseCommand(text, text);
     const begin = { atMs: this.#now, steps: this.#steps };
-    this.#isManual = isManual;
+    this.#manual = isManual ? command : null;
     this.#moments = [];
     if (command.verb !== 'expect') this.#note({ kind: 'command', text });
     const problem = this.#act(command);
@@ -240,11 +243,13 @@ export class Playground {
     if (verb === 'restart' || verb === 'add' || verb === 'given')
       this.#note({ kind: 'up', server: command.server, text: `${command.server} starts.` });
     const position = this.#moments.length;
-    if (verb === 'timeout' && this.#isManual && this.options.isPaced === true)
+    if (verb === 'timeout' && this.#manual !== null && this.options.isPaced === true)
       this.#wait((this.#schedule.timersOf(command.server as NodeId).get(command.timer) ?? 0) - this.#now);
     perform(cluster, command);
     if (verb === 'crash')
       this.#note({ kind: 'down', server: command.server, text: cluster.trace.at(-1) ?? '' });
+    if (verb === 'crash' || verb === 'given')
+      for (const note of this.#userClient.disconnect(command.server)) this.#note(note);
     if (verb === 'pause' || verb === 'resume')
       this.#note({ kind: verb, server: command.server, text: cluster.trace.at(-1) ?? '' });
     // Inserts the note about the partition before the notes about the messages that it caused to be lost.
@@ -252,9 +257,19 @@ export class Playground {
       this.#moments.splice(position, 0, this.#noteOf(partitionNote(this)));
   }
 
+  /** Publishes a step between the requests that arrive in it and the responses that it gives. */
+  #takeTraced(one: TracedMoment): void {
+    const line = one.type === '@raftchart.step' ? one.lines.at(-1) : undefined;
+    if (one.type !== '@raftchart.step' || line?.kind !== 'step') return void this.#moments.push(one);
+    if (this.#manual !== null) for (const note of this.#userClient.send(this.#manual, line)) this.#note(note);
+    this.#moments.push(one);
+    const machine = this.#cluster?.get(one.server).machine ?? [];
+    for (const note of this.#userClient.receive(one.server, line, machine)) this.#note(note);
+  }
+
   #beginStep(): void {
     this.#steps += 1;
-    if (this.#isManual) this.#wait(this.options.isPaced === true ? PACED_STEP_MS : MANUAL_STEP_MS);
+    if (this.#manual !== null) this.#wait(this.options.isPaced === true ? PACED_STEP_MS : MANUAL_STEP_MS);
   }
 
   /** Advances the clock, and postpones all scheduled events by the same time. */

@@ -76,6 +76,18 @@ export interface Partition {
   readonly cuts: readonly string[];
 }
 
+/** A request of the inspector's own client, or the response to it. */
+export interface ClientNote {
+  readonly kind: 'client';
+  readonly server: string;
+  /** The same in both notes about a request. */
+  readonly id: number;
+  readonly verb: 'put' | 'read';
+  readonly isResponse: boolean;
+  /** 'read x on n1: waiting', and then 'read x on n1: "1"'. */
+  readonly text: string;
+}
+
 /** A note: something that happened to the cluster but is not a step of a chart, such as a crash. */
 export interface ClusterNote {
   readonly type: '@raftchart.note';
@@ -107,6 +119,7 @@ export interface ClusterNote {
         readonly id: string | null;
         readonly text: string;
       }
+    | ClientNote
     /** A caption of a tour, or a command of a script. */
     | { readonly kind: 'story' | 'command'; readonly text: string };
 }

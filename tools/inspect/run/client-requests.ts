@@ -1,9 +1,10 @@
 /** Tracks client requests from their arrival to their response. */
 
+import type { ClientNote } from '../protocol/inspection.ts';
 import { firstFrom } from '../timeline/sorted.ts';
 import type { ArrivedRequest, StepResponse } from '../timeline/step-facts.ts';
 import { commandText, isServerCommand } from './entry-text.ts';
-import type { ClientRequest, LoggedEntry } from './what-happened.ts';
+import type { ClientRequest, LoggedEntry, OwnRequest } from './what-happened.ts';
 
 type OpenRequest = { -readonly [Name in keyof ClientRequest]: ClientRequest[Name] };
 
@@ -13,6 +14,18 @@ export class ClientRequests {
   #all: OpenRequest[] = [];
   /** The pending requests, by server and token. */
   readonly #open = new Map<string, Map<number, OpenRequest>>();
+  #own: OwnRequest[] = [];
+
+  /** The requests of the inspector's client, in the order in which it sent them. */
+  get own(): readonly OwnRequest[] {
+    return this.#own;
+  }
+
+  follow(note: ClientNote, moment: number): void {
+    if (!note.isResponse) return void this.#own.push({ sent: note, sentIn: moment, response: null });
+    const request = this.#own.findLast(({ sent }) => sent.id === note.id && sent.verb === note.verb);
+    if (request !== undefined) request.response = { text: note.text, moment };
+  }
 
   /** In the order of their arrival. */
   get all(): readonly ClientRequest[] {
@@ -45,10 +58,16 @@ export class ClientRequests {
         index: entry?.index ?? null,
         term: entry?.term ?? null,
       };
-      this.#all.push(request);
+      // A trace does not tell the reads of clients from those of the server itself, as after each start.
+      if (kind !== 'read' || this.#isReading(server)) this.#all.push(request);
       open.set(token, request);
       return [request];
     });
+  }
+
+  #isReading(server: string): boolean {
+    const { sent, response } = this.#own.at(-1) ?? {};
+    return sent?.verb === 'read' && sent.server === server && response === null;
   }
 
   respond(server: string, responses: readonly StepResponse[], moment: number): readonly ClientRequest[] {
@@ -78,6 +97,7 @@ export class ClientRequests {
   }
 
   forgetBefore(moment: number): void {
+    this.#own = this.#own.filter(({ sentIn }) => sentIn >= moment);
     this.#all = this.#all.slice(firstFrom(this.#all, moment, ({ arrivedIn }) => arrivedIn));
     for (const open of this.#open.values())
       for (const [token, { arrivedIn }] of open) if (arrivedIn < moment) open.delete(token);

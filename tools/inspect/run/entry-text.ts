@@ -1,8 +1,10 @@
 /** The label of a log entry: 'x=1', 'no-op', 'config', '+n4'. All views get their labels from here. */
 
 import type { Configuration } from '../../../generated/vocabulary.ts';
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import { hasPrefix, isForStore, withoutMark } from '../../../runtime/member/store-prefix.ts';
 import { decodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
+import { splitCaller } from '../../../runtime/store/auth/caller.ts';
 import { bytesOf } from '../../trace/base64.ts';
 import type { TracedEntry } from '../timeline/traced-log.ts';
 
@@ -27,10 +29,11 @@ export function commandText(base64: string | null): string {
   const known = texts.get(base64);
   if (known !== undefined) return known;
   const text = textOfCommand(bytesOrNone(base64));
-  const short = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text;
+  const shown = [...text].slice(0, MAX_CHARACTERS).join('');
+  const label = visibleText(shown === text ? text : `${shown}…`) || 'command';
   if (texts.size >= MAX_TEXTS) texts.clear();
-  texts.set(base64, short === '' ? 'command' : short);
-  return short === '' ? 'command' : short;
+  texts.set(base64, label);
+  return label;
 }
 
 /** True if a server, not a client, issued the command. */
@@ -42,7 +45,7 @@ export function isServerCommand(base64: string): boolean {
 }
 
 /** A damaged command must not keep the rest of the trace from being shown. */
-function bytesOrNone(base64: string): Uint8Array {
+export function bytesOrNone(base64: string): Uint8Array {
   try {
     return bytesOf(base64);
   } catch {
@@ -68,18 +71,34 @@ const membersOf = ({ voters, learners }: Configuration): readonly string[] => [.
 
 /** 'x=1', 'new session', 'request for lock job'. */
 function textOfCommand(bytes: Uint8Array): string {
-  if (!hasPrefix(bytes)) return sessionText(bytes, plainText);
-  return sessionText(withoutMark(bytes), isForStore(bytes) ? storeText : plainText);
+  const session = decodeCommand(unmarked(bytes));
+  if (session?.kind === 'open') return 'new session';
+  if (session?.kind === 'close') return `end of session ${session.session}`;
+  return (hasPrefix(bytes) && isForStore(bytes) ? storeText : plainText)(payloadOf(bytes));
 }
 
-const plainText = (bytes: Uint8Array) => keyValueText(bytes) ?? printable(bytes);
+const unmarked = (bytes: Uint8Array) => (hasPrefix(bytes) ? withoutMark(bytes) : bytes);
 
-function sessionText(bytes: Uint8Array, textOf: (payload: Uint8Array) => string): string {
-  const command = decodeCommand(bytes);
-  if (command === null) return textOf(bytes);
-  if (command.kind === 'open') return 'new session';
-  return command.kind === 'close' ? `end of session ${command.session}` : textOf(command.payload);
+/** A command without the headers for the shared store, the session and the user. */
+export function payloadOf(bytes: Uint8Array): Uint8Array {
+  const session = decodeCommand(unmarked(bytes));
+  const payload = session !== null && 'payload' in session ? session.payload : unmarked(bytes);
+  return splitCaller(payload)?.request ?? payload;
 }
+
+/** It does not throw, because the timeline may have cut a long command within a character. */
+const labelDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+const plainText = (bytes: Uint8Array) => keyValueText(bytes) ?? readableText(bytes);
+
+/** What can be read of a command that was cut off, or that is not an operation of the store. */
+export const partialText = (bytes: Uint8Array) => (bytes[0] === TXN ? readableText(bytes) : plainText(bytes));
+
+/** A command that is text, as in a simulation, stays whole. Of a binary one, the printable runs remain. */
+const readableText = (bytes: Uint8Array) => (isText(bytes) ? labelDecoder.decode(bytes) : printable(bytes));
+
+/** Binary formats have lengths and tags, which are control characters other than white space. */
+const isText = (bytes: Uint8Array) => bytes.every((byte) => byte >= 0x20 || [9, 10, 13].includes(byte));
 
 /** runtime/member/store-keys.ts defines the keys: 'lock/3/job/4.23', 'map/5/users/anna'. */
 function storeText(bytes: Uint8Array): string {
@@ -119,30 +138,26 @@ const names: Readonly<Record<number, string>> = {
 
 /** Describes a command of the key-value store. Null if the bytes are not such a command. */
 function keyValueText(bytes: Uint8Array): string | null {
-  const text = textOf(bytes);
-  // Commands of another state machine may happen to start with the same bytes.
-  return text !== null && /^[^\p{Cc}\uFFFD]*$/u.test(text) ? text : null;
-}
-
-function textOf(bytes: Uint8Array): string | null {
   const [kind = 0, flags = 0] = bytes;
-  if (kind === PUT) {
-    const key = textAt(bytes, 2);
-    const value = textAt(bytes, key.end + ((flags & HAS_LEASE) === 0 ? 0 : 8));
-    return `${key.text}=${value.text}`;
+  const key = fieldAt(bytes, kind === ANNOUNCE ? 1 : 2);
+  // Commands of another state machine may happen to start with the same byte, but hardly with a valid length.
+  if (kind === PUT && key !== null) {
+    const value = fieldAt(bytes, key.end + ((flags & HAS_LEASE) === 0 ? 0 : 8));
+    return `${key.text}=${value?.text ?? '…'}`;
   }
-  if (kind === DELETE_RANGE) return `delete ${textAt(bytes, 2).text}`;
-  if (kind === ANNOUNCE) return `address of ${textAt(bytes, 1).text}`;
+  if (kind === DELETE_RANGE && key !== null) return `delete ${key.text}`;
+  if (kind === ANNOUNCE && key !== null) return `address of ${key.text}`;
   if (kind === TXN) return 'transaction';
-  return names[kind] ?? null;
+  return isText(bytes) ? null : (names[kind] ?? null);
 }
 
-const decoder = new TextDecoder();
+/** No key or value is this long, and any four printable characters read as a greater length. */
+const MAX_FIELD_BYTES = 0x2000_0000;
 
-/** Reads a 4-byte length, followed by that many bytes of UTF-8. */
-function textAt(bytes: Uint8Array, start: number): { readonly text: string; readonly end: number } {
-  if (start + 4 > bytes.length) return { text: '', end: bytes.length };
+/** Reads a 4-byte length, and the bytes that follow as far as they were kept. Null if there is no length. */
+function fieldAt(bytes: Uint8Array, start: number): { readonly text: string; readonly end: number } | null {
+  if (start + 4 > bytes.length) return null;
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(start, true);
   const end = start + 4 + length;
-  return { text: decoder.decode(bytes.subarray(start + 4, end)), end };
+  return length < MAX_FIELD_BYTES ? { text: labelDecoder.decode(bytes.subarray(start + 4, end)), end } : null;
 }

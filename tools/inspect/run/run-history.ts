@@ -4,11 +4,13 @@
  * place, so components cannot detect a change by identity.
  */
 
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { Flight } from '../timeline/flights.ts';
 import type { Moment } from '../timeline/moment.ts';
 import { activePaths, type Snapshot } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { columnsOf } from './columns.ts';
+import { searchedText } from './command-contents.ts';
 import type { LogHistory } from './log-history.ts';
 import { RunRecorder } from './run-recorder.ts';
 import type {
@@ -26,6 +28,7 @@ import type {
 } from './what-happened.ts';
 
 type EntryPosition = Pick<LoggedEntry, 'index' | 'term'>;
+type OwnRequestState = Pick<ClientRequest, 'server' | 'text' | 'respondedIn'>;
 
 export class RunHistory {
   readonly #timeline: Timeline;
@@ -88,6 +91,15 @@ export class RunHistory {
 
   get requests(): readonly ClientRequest[] {
     return this.#recorder.requests.all;
+  }
+
+  /** The last request of the inspector's own client at this moment, with its response if it has one then. */
+  ownRequestAt(moment: number): OwnRequestState | null {
+    const request = this.#recorder.requests.own.findLast(({ sentIn }) => sentIn <= moment);
+    if (request === undefined) return null;
+    const { sent, response } = request;
+    if (response === null || response.moment > moment) return { ...sent, respondedIn: null };
+    return { server: sent.server, text: response.text, respondedIn: response.moment };
   }
 
   get leaderships(): readonly Leadership[] {
@@ -164,17 +176,18 @@ export class RunHistory {
 }
 
 /**
- * The moments whose description or event type contains all words of `text`. "term 4" counts as one word.
- * Numbers match as a whole: "x=1" does not find x=12. The name of a state also finds the steps that enter it.
+ * The moments whose description, event type or commands contain all words of `text`. "term 4" counts as one
+ * word. Numbers match as a whole: "x=1" does not find x=12. The name of a state also finds the steps that
+ * enter it.
  */
 function findMoments(text: string, events: readonly RunEvent[], timeline: Timeline): readonly number[] {
-  const patterns = (text.match(/term \d+|\S+/gi) ?? []).map(patternOf);
+  const patterns = (visibleText(text).match(/term \d+|\S+/gi) ?? []).map(patternOf);
   if (patterns.length === 0) return [];
   const found: number[] = [];
   for (const event of events) {
-    const isFound = patterns.every(
-      (pattern) => pattern.test(event.text) || pattern.test(timeline.moment(event.moment)?.event?.type ?? ''),
-    );
+    const moment = timeline.moment(event.moment) as Moment;
+    const texts = [event.text, moment.event?.type ?? '', searchedText(moment)];
+    const isFound = patterns.every((pattern) => texts.some((one) => pattern.test(one)));
     if (isFound || entersState(timeline, event.moment, text)) found.push(event.moment);
   }
   return found;

@@ -1,5 +1,6 @@
 /** Derives the history of a run from the moments of a timeline, one at a time. */
 
+import { visibleText } from '../../../runtime/base/visible-text.ts';
 import { getOrInsert } from '../../lib/cache.ts';
 import type { Moment } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
@@ -33,7 +34,8 @@ export class RunRecorder {
   take(moment: Moment): RunEvent {
     this.clock.add(moment.timeMs);
     const { number, actor, note } = moment;
-    const [text, importance] = this.#wordsOf(moment);
+    const [words, importance] = this.#wordsOf(moment);
+    const text = visibleText(words);
     const record = actor === null ? null : this.#recordOf(actor);
     const isRepeated = importance === 'step' && text === record?.lastNotableText;
     const weight = isRepeated ? 'routine' : importance;
@@ -107,6 +109,7 @@ export class RunRecorder {
       for (const each of begun) this.#disruption(each, event);
       for (const each of ended) this.leaderChanges.recover(each);
     }
+    if (note.kind === 'client') this.requests.follow(note, moment);
     if (server === null) return;
     if (note.kind === 'down') this.requests.abandon(server, moment);
     if (note.kind === 'down' || note.kind === 'pause') this.#disruption(server, event);

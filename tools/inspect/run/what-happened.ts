@@ -4,6 +4,7 @@
  * not times.
  */
 
+import type { ClientNote } from '../protocol/inspection.ts';
 import type { Flight } from '../timeline/flights.ts';
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader' | 'halted' | 'other';
@@ -64,6 +65,13 @@ export interface ClientRequest {
   readonly index: number | null;
   /** The term of its entry; null: it has none. */
   readonly term: number | null;
+}
+
+/** A request of the inspector's own client. Only of these does the run know what the client received. */
+export interface OwnRequest {
+  readonly sent: ClientNote;
+  readonly sentIn: number;
+  response: { readonly text: string; readonly moment: number } | null;
 }
 
 export interface Leadership {

@@ -41,8 +41,11 @@ export class BatchingSocket implements PageSocket {
 
 const isStep = (message: Message) => message.type === '@raftchart.step';
 
-/** Nothing overtakes a note, or a step of the same server, whatever the clocks say. */
+/** Nothing overtakes a step of the same server, or a note other than a response, whatever the clocks say. */
 function overtakes(one: Message, other: Message): boolean {
+  // The response to the client may arrive before the trace of the steps that led to it.
+  if (other.type === '@raftchart.note' && other.note.kind === 'client')
+    return other.note.isResponse && isStep(one) && one.timeMs < other.timeMs;
   if (!isStep(other)) return false;
   // The peers of a killed server may react before the inspector notices that it is down.
   if (one.type === '@raftchart.note' && one.note.kind === 'down')

@@ -89,7 +89,9 @@ export async function handleCommand(
       : respond(405, 'Send commands with POST.\n'));
   }
   try {
-    await controls.perform((await readBody(request, MAX_COMMAND_BYTES)) ?? '');
+    const command = await readBody(request, MAX_COMMAND_BYTES);
+    if (command === undefined) throw new Error(`It has more than ${MAX_COMMAND_BYTES} bytes. Use etcdctl.`);
+    await controls.perform(command);
     respond(200, '');
   } catch (thrown) {
     respond(409, thrown instanceof Error ? thrown.message : String(thrown));

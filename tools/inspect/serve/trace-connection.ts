@@ -6,6 +6,7 @@ import {
   ServerRefusalError,
 } from '../../../runtime/server/command-line/client/cluster-client.ts';
 import type { TraceLine } from '../protocol/inspection.ts';
+import { LIVE_COMMAND_BYTES } from '../run/command-contents.ts';
 
 /** The number of log entries to request initially, which is enough to display the log. */
 const INITIAL_LOG_ENTRIES = 1000;
@@ -96,7 +97,7 @@ async function* batchesOf(
  * this process and the browser busy for seconds. It is a multiple of 4, so that the base64 decodes to whole
  * bytes.
  */
-const KEPT_CHARACTERS = 2000;
+const KEPT_CHARACTERS = (LIVE_COMMAND_BYTES / 3) * 4;
 const VALUE = '"base64":"';
 const longValues = new RegExp(`(${VALUE}[^"]{${KEPT_CHARACTERS}})[^"]+`, 'g');
 const QUOTE = '"'.charCodeAt(0);

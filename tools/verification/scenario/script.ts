@@ -42,7 +42,13 @@ export type Command =
   | { readonly verb: 'propose'; readonly server: string; readonly commands: readonly string[] }
   | { readonly verb: 'crash'; readonly server: string; readonly losingUnsynced: boolean }
   | { readonly verb: OneServerVerb; readonly server: string }
-  | { readonly verb: 'read'; readonly server: string; readonly atMs: number | null }
+  | {
+      readonly verb: 'read';
+      readonly server: string;
+      /** Only the inspector's client uses it: Raft does not know what a read is for. */
+      readonly key: string | null;
+      readonly atMs: number | null;
+    }
   | { readonly verb: 'snapshotted'; readonly server: string; readonly failing: boolean }
   | { readonly verb: 'reconfigure'; readonly server: string; readonly changes: readonly MemberChange[] }
   | {
@@ -153,9 +159,11 @@ const readers: Readonly<Record<string, Reader>> = {
   elect: (words) => oneServer('elect', words),
   heartbeat: (words) => oneServer('heartbeat', words),
   read: ([server, ...words]) => {
-    const [, atMs = null] = /^(?:at (\d+))?$/.exec(words.join(' ')) ?? ['', undefined];
-    if (!isName(server) || (words.length > 0 && atMs === null)) return 'read n1 [at 90]';
-    return { verb: 'read', server, atMs: atMs === null ? null : Number(atMs) };
+    const atMs = /^at (\d+)$/.exec(words.slice(-2).join(' '))?.[1];
+    const [word, ...more] = atMs === undefined ? words : words.slice(0, -2);
+    const key = word?.startsWith('"') ? readQuoted(word) : word;
+    if (!isName(server) || key === null || key === '' || more.length > 0) return 'read n1 [key] [at 90]';
+    return { verb: 'read', server, key: key ?? null, atMs: atMs === undefined ? null : Number(atMs) };
   },
   add: (words) => oneServer('add', words),
   lag: (words) => oneServer('lag', words),

@@ -43,7 +43,6 @@ export const serverActions: readonly Action[] = [
     undo: { name: 'Resume', isDue: () => availability() === 'paused', act: command('resume') },
   },
   { name: 'Time out now', key: 'e', does: 'start an election now', isPossible: isUp, act: command('elect') },
-  { name: 'Read', key: 'r', does: 'send it a client read', ...rare('read') },
   { name: 'Send heartbeat', key: 'v', does: 'send heartbeats now', ...rare('heartbeat') },
   {
     name: 'Transfer leadership',

@@ -1,10 +1,19 @@
 /** The action bar for the selected server and the client. Each action runs a scenario command. */
 
 import './actions.css';
+import { jsonLine } from '../../../../runtime/base/visible-text.ts';
 import { Button } from '../button.tsx';
-import { clientNow } from '../now/client.tsx';
 import { cluster } from '../now/cluster-now.ts';
-import { actorInView, goTo, selectedMoment, source, timeline } from '../view-state.ts';
+import { run } from '../run-state.ts';
+import {
+  actorInView,
+  chosenActor,
+  goTo,
+  selectedMoment,
+  shownMoment,
+  source,
+  timeline,
+} from '../view-state.ts';
 import { type Action, dueOf, linkActions, serverActions } from './action-table.ts';
 import { isLinkCut, othersThan, toggleLink } from './cut-off.ts';
 import { areActionsPossible, perform, putText } from './user-commands.ts';
@@ -35,7 +44,10 @@ export function Actions() {
         <CommandForm />
       </div>
       {hasLinks ? <span class="hint">or click a link</span> : null}
-      <PutForm chosen={id} />
+      <ClientForm chosen={id} />
+      <output class="client-answer" aria-label="Response">
+        {run.value.ownRequestAt(shownMoment.value)?.text}
+      </output>
       <Note />
     </fieldset>
   );
@@ -96,19 +108,22 @@ function CommandForm() {
 
 /**
  * The put goes to the current leader. It goes to the selected server instead if that server considers itself
- * leader. Without a leader, it goes to a server that runs, preferably the selected one.
+ * leader. Without a leader, it goes to a server that runs, preferably the selected one. A read goes to the
+ * server that the user has selected, or else where a put would go.
  */
-function PutForm({ chosen }: { readonly chosen: string }) {
+function ClientForm({ chosen }: { readonly chosen: string }) {
   const { servers, leader } = cluster.value;
   const isLeading = servers.some(({ id, role }) => id === chosen && role === 'leader');
   const running = servers.filter(({ role, isKnown }) => isKnown && role !== 'down').map(({ id }) => id);
   const fallback = running.includes(chosen) ? chosen : (running[0] ?? chosen);
   const server = isLeading ? chosen : (leader?.id ?? fallback);
+  const reader = chosenActor.value ?? server;
+  const read = () => perform(`read ${reader} ${jsonLine(putText.value.split('=', 1)[0])}`);
   const put = (event: Event) => {
     event.preventDefault();
     const text = putText.value;
-    perform(`propose ${server} ${JSON.stringify(text)}`);
-    putText.value = withHigherNumber(text);
+    perform(`propose ${server} ${jsonLine(text)}`);
+    if (text.includes('=')) putText.value = withHigherNumber(text);
   };
   return (
     <form class="put row" onSubmit={put}>
@@ -116,6 +131,7 @@ function PutForm({ chosen }: { readonly chosen: string }) {
         client
         <input
           aria-label="Key and value"
+          placeholder="key=value"
           value={putText.value}
           onInput={({ currentTarget }) => {
             putText.value = currentTarget.value;
@@ -125,14 +141,18 @@ function PutForm({ chosen }: { readonly chosen: string }) {
       <button type="submit" title={`Send it to ${server} (p)`}>
         Put
       </button>
-      <small class="client-answer">{clientNow.value?.text}</small>
+      <Button class="read" title={`Read the key on ${reader} (r)`} onClick={read}>
+        Read
+      </Button>
     </form>
   );
 }
 
 /** 'x=1' becomes 'x=2', and 'x=blue' becomes 'x=blue2', so that repeated puts differ. */
 const withHigherNumber = (text: string) =>
-  text.replace(/\d*$/, (number) => (number === '' ? '2' : String(Number(number) + 1)));
+  text.replace(/\d*$/, (number) =>
+    number === '' ? '2' : String(BigInt(number) + 1n).padStart(number.length, '0'),
+  );
 
 /** Explains how to enable actions, or what an action does when a past moment is selected. */
 function Note() {

@@ -1,6 +1,6 @@
 /** Sends the user's commands to a live cluster, and shows why one has failed. */
 
-import { errorMessage, explainedServer, goTo, liveLeader, timeline } from '../view-state.ts';
+import { errorMessage, explainedServer, goTo, timeline } from '../view-state.ts';
 
 /** Sends the commands one at a time, and jumps to the newest moment, to which they apply. */
 export async function sendCommands(commands: readonly string[]): Promise<void> {
@@ -11,17 +11,10 @@ export async function sendCommands(commands: readonly string[]): Promise<void> {
   for (const command of commands) {
     const rejection = await rejectionOf(command);
     if (rejection === null) continue;
-    lastFailure = `The command ${command} failed: ${rejection}`;
-    errorMessage.value = lastFailure;
+    errorMessage.value = `The command ${command} failed: ${rejection}`;
     return;
   }
 }
-
-let lastFailure: string | null = null;
-// A failure such as "no leader" is out of date once a leader is elected.
-liveLeader.subscribe((leader) => {
-  if (leader !== null && errorMessage.value === lastFailure) errorMessage.value = null;
-});
 
 /** Sends a command to the inspector's server. Resolves with the error message, or with null on success. */
 async function rejectionOf(command: string): Promise<string | null> {

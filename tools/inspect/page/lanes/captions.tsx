@@ -12,8 +12,8 @@ import { shownDrawing } from './shown-drawing.ts';
 
 const MIN_SPACE = 150;
 
-/** Matches the events that get no caption: consequences of other steps, and the start of a server. */
-const isMinor = /^(config|no-op)|\b(starts|stores|follows|learns)\b/;
+/** Matches the events that get no caption: consequences of other steps, starts, and reads. */
+const isMinor = /^(config|no-op)|\b(starts|stores|follows|learns)\b| (a|\d+) reads?$/;
 
 /** The most important events. They do not depend on the selected moment, so that scrubbing shifts nothing. */
 const story = computed(() => {

@@ -40,7 +40,7 @@ export function notesOf({ frame, layout, history, timeline, isZoomedOut }: Drawi
 }
 
 /** Events that the lane itself, or the client's lane, already shows. */
-const shownByLane = /^(leads|hears no|stores|gets|responds|redirects)\b|^starts$|\basks for\b/;
+const shownByLane = /^(leads|hears no|stores|gets|responds|may serve|redirects)\b|^starts$|\basks for\b/;
 
 /** 'votes for n1'. Empty: no note is needed. */
 function noteText({ server, text }: RunEvent): string {

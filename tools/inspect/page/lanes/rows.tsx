@@ -1,5 +1,6 @@
 /** The lanes: the roles of each server, the entries of its log, and notes about what it did. */
 
+import { visibleText } from '../../../../runtime/base/visible-text.ts';
 import type { LoggedEntry, Period } from '../../run/what-happened.ts';
 import { termStyle } from '../palette.ts';
 import { type Drawing, laneOf, withoutOverlap } from './frame.ts';
@@ -58,7 +59,7 @@ function periodsOf({ frame, history }: Drawing, server: string) {
 
 function labelOf({ role, term, state }: Period, server: string): string {
   if (role === 'leader') return `${server} leads term ${term}`;
-  return role === 'follower' || role === 'halted' ? '' : state;
+  return role === 'follower' || role === 'halted' ? '' : visibleText(state);
 }
 
 /** Each entry is drawn where it was appended. Its label is clipped at the next entry. */

@@ -2,11 +2,9 @@
 
 import './client.css';
 import { computed } from '@preact/signals';
-import { entryText } from '../../run/entry-text.ts';
 import type { ClientRequest } from '../../run/what-happened.ts';
-import { lastEntries } from '../../timeline/traced-log.ts';
 import { run } from '../run-state.ts';
-import { shownMoment, source, timeline } from '../view-state.ts';
+import { shownMoment, source } from '../view-state.ts';
 import { cluster } from './cluster-now.ts';
 import { pathOf, positionOf, stage, styleAt } from './stage.ts';
 
@@ -34,50 +32,26 @@ export function Client() {
 /** How long a response stays visible, in the run's time. */
 const shownMs = { simulated: 400, real: 5000 };
 
-/**
- * The client's last request: its server and description. Null if there is none, or if its response is old.
- */
-export const clientNow = computed(() => {
+/** The last request of any client: its server and description. Null if its response is old. */
+const clientNow = computed(() => {
   const moment = shownMoment.value;
-  const request = run.value.requests.findLast(({ arrivedIn }) => arrivedIn <= moment);
-  if (request === undefined) return null;
-  const { server, respondedIn } = request;
-  if (respondedIn === null || respondedIn > moment) {
-    const isWaiting = timeline.value.isRunningAt(server, moment);
-    return { server, text: `${requestText(request)}, ${isWaiting ? 'waits' : 'no response'}`, isWaiting };
-  }
+  const own = run.value.ownRequestAt(moment);
+  const traced = run.value.requests.findLast(({ kind, arrivedIn }) => kind !== 'read' && arrivedIn <= moment);
+  const isTracedNewer =
+    traced !== undefined && (own === null || traced.arrivedIn > (own.respondedIn ?? moment));
+  const request = isTracedNewer ? { ...traced, text: tracedText(traced, moment) } : own;
+  if (request === null) return null;
+  const { server, text, respondedIn } = request;
+  if (respondedIn === null || respondedIn > moment) return { server, text, isWaiting: true };
   const ageMs = run.value.timeAt(moment) - run.value.timeAt(respondedIn);
   if (ageMs > (source.value?.playground == null ? shownMs.real : shownMs.simulated)) return null;
-  return { server, text: responseText(request), isWaiting: false };
+  return { server, text, isWaiting: false };
 });
 
-const requestText = ({ kind, text }: ClientRequest) =>
-  kind === 'read' ? 'wants to read' : `has ${kind === 'put' ? 'put' : 'asked to'} ${text}`;
+/** A trace shows whether a command was committed, but not the result that its client received. */
+const outcomes = { done: 'committed', refused: 'not accepted', unknown: 'outcome unknown' } as const;
 
-const MAX_KEYS = 3;
-
-function responseText({ server, kind, outcome, text, respondedIn }: ClientRequest): string {
-  const name = kind === 'read' ? 'the read' : text;
-  const [response] = timeline.value.moment(respondedIn ?? -1)?.facts?.responses ?? [];
-  if (outcome === 'refused' && response?.reason === 'notLeader') return `${name} needs the leader`;
-  if (outcome === 'refused') return `${name} is refused`;
-  if (outcome === 'unknown') return `${name}: the outcome is unknown`;
-  if (kind !== 'read') return `${name}: done`;
-  const values = appliedValues(server, respondedIn ?? 0).slice(0, MAX_KEYS);
-  return values.length === 0 ? 'has read: no values yet' : `has read ${values.reverse().join(' ')}`;
-}
-
-/** How many entries to search: enough to find the last value of as many keys as fit on screen. */
-const READ_ENTRIES = 60;
-
-/** The last values that the server had applied, the newest first: 'x=9', 'y=2'. */
-export function appliedValues(server: string, moment: number): string[] {
-  const applied = timeline.value.snapshotAt(server, moment)?.view?.lastApplied ?? 0;
-  const values = new Map<string, string>();
-  for (const entry of lastEntries(timeline.value.logAt(server, moment), READ_ENTRIES).toReversed()) {
-    const text = entryText(entry);
-    const [key = ''] = text.split('=');
-    if (entry.index <= applied && entry.kind === 'command' && !values.has(key)) values.set(key, text);
-  }
-  return [...values.values()];
+function tracedText({ server, kind, text, outcome, respondedIn }: ClientRequest, moment: number): string {
+  if (outcome === null || (respondedIn ?? moment) > moment) return `${text} on ${server}: waiting`;
+  return `${text} on ${server}: ${kind === 'other' && outcome === 'done' ? 'done' : outcomes[outcome]}`;
 }

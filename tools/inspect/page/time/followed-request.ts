@@ -4,7 +4,7 @@ import { computed, signal } from '@preact/signals';
 import type { ClientRequest, LoggedEntry } from '../../run/what-happened.ts';
 import { firstFrom } from '../../timeline/sorted.ts';
 import { run } from '../run-state.ts';
-import { shownMoment, source, timeline } from '../view-state.ts';
+import { source, timeline } from '../view-state.ts';
 
 const chosen = signal<ClientRequest | null>(null);
 
@@ -20,9 +20,8 @@ export function toggleFollowed(request: ClientRequest): void {
   else toggleFollowed(next);
 }
 
-/** The request that the shown moment belongs to: its arrival, its entry on one server, or its response. */
-export function requestInView(): ClientRequest | null {
-  const moment = shownMoment.value;
+/** The request that a moment belongs to: its arrival, its entry on one server, or its response. */
+export function requestAt(moment: number): ClientRequest | null {
   const { requests } = run.value;
   const own = requests.find(({ arrivedIn, respondedIn }) => arrivedIn === moment || respondedIn === moment);
   if (own !== undefined) return own;

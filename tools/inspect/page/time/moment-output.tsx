@@ -2,12 +2,13 @@
  * The description of the selected moment, and the slider that selects it with a keyboard or screen reader.
  */
 
+import { lastStepAt } from '../../timeline/last-step.ts';
 import { Button } from '../button.tsx';
 import { pixels } from '../lanes/pixels.ts';
 import { shownDrawing } from '../lanes/shown-drawing.ts';
 import { run } from '../run-state.ts';
 import { goTo, isFollowingLive, isMoving, isPlaying, shownMoment, timeline } from '../view-state.ts';
-import { followed, requestInView, toggleFollowed } from './followed-request.ts';
+import { followed, requestAt, toggleFollowed } from './followed-request.ts';
 import { scale } from './range.ts';
 import { timeText } from './time-text.ts';
 
@@ -86,7 +87,7 @@ function showExplanation(): void {
 }
 
 function FollowButton() {
-  const request = followed.value ?? requestInView();
+  const request = followed.value ?? requestAt(lastStepAt(timeline.value, shownMoment.value));
   if (request === null) return null;
   return (
     <Button

@@ -1,10 +1,11 @@
-/** Searches the descriptions of events. The results are marked on the timeline. */
+/** Searches events and their commands. The results are marked on the timeline. */
 
 import './search-field.css';
 import { computed, signal } from '@preact/signals';
+import { LIVE_COMMAND_BYTES } from '../../run/command-contents.ts';
 import { Button, setting } from '../button.tsx';
 import { run } from '../run-state.ts';
-import { selectStep, shownMoment } from '../view-state.ts';
+import { selectStep, shownMoment, source } from '../view-state.ts';
 import { textOf, timeTextOf } from './moment-output.tsx';
 import { hasClients } from './range.ts';
 
@@ -90,7 +91,9 @@ function ResultList({ results }: { readonly results: readonly number[] }) {
   if (results.length === 0)
     return (
       <p class="results">
-        No event matches. Search for a value, a server, or what happened: “n2 votes”, “x=1”, “term 4”.
+        No event matches. Search for a key, a value, a server, or what happened: “n2 votes”, “x=1”, “term 4”.
+        {source.value?.kind === 'live' &&
+          ` Only the first ${LIVE_COMMAND_BYTES} bytes of a command are searched.`}
       </p>
     );
   const next = results.findIndex((moment) => moment >= shownMoment.value);

@@ -7,7 +7,6 @@ import { laneOf } from '../lanes/frame.ts';
 import { pixels } from '../lanes/pixels.ts';
 import { entryMark } from '../lanes/rows.tsx';
 import { shownDrawing } from '../lanes/shown-drawing.ts';
-import { appliedValues } from '../now/client.tsx';
 import { type ServerNow, serverNow } from '../now/cluster-now.ts';
 import { run } from '../run-state.ts';
 import { chosenActor, shownMoment } from '../view-state.ts';
@@ -34,7 +33,7 @@ function stateOf(server: ServerNow) {
       {view !== null && (
         <p>
           <small>applied</small>
-          <span class="values">{appliedValues(id, shownMoment.value).join(' ') || 'nothing'}</span>
+          <span>{view.lastApplied === 0 ? 'nothing' : `up to ${view.lastApplied.toLocaleString('en')}`}</span>
           <small>{`vote: ${view.votedFor ?? 'none'}`}</small>
         </p>
       )}

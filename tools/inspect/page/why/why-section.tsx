@@ -7,6 +7,7 @@ import { type Path, pathTo } from '../../why/path.ts';
 import { Button } from '../button.tsx';
 import { lazyComponent } from '../lazy-component.tsx';
 import { textOf, timeTextOf } from '../time/moment-output.tsx';
+import { StepCommands } from '../time/step-commands.tsx';
 import { shownMoment, source, timeline } from '../view-state.ts';
 import { explainedActor, explainedMoment, notableStep, useSettledMoment } from './explained-moment.ts';
 import { shownExplainer } from './explanations.ts';
@@ -66,6 +67,7 @@ function Explained({ selected }: { readonly selected: number }) {
         <p class="hint-text why-earlier">The last event{whose} before the selected moment:</p>
       )}
       <Causes key={moment} path={path} />
+      <StepCommands moment={moment} />
       <StepQuestions path={path} />
       <StateDetails moment={moment} />
     </>

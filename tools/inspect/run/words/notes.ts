@@ -19,6 +19,7 @@ const weights: Readonly<Record<Note['kind'], Weight>> = {
   up: 'routine',
   lost: 'routine',
   command: 'routine',
+  client: 'routine',
 };
 
 /** `servers` are those that the run has at that moment. */

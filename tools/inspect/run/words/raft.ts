@@ -53,13 +53,15 @@ function requestWords({ id, arrived, completed, moment }: Step): Words | null {
   const [first] = arrived;
   if (first === undefined) return null;
   if (first.kind === 'other') return [`${id} is asked to ${textsOf(arrived)}`, 'step'];
-  return [`${id} gets ${namesOf(arrived)} from a client`, 'step'];
+  // A trace does not tell the reads of clients from those of the server itself.
+  return [`${id} gets ${namesOf(arrived)}${first.kind === 'read' ? '' : ' from a client'}`, 'step'];
 }
 
 function responseWords(id: string, completed: readonly ClientRequest[], response: StepResponse): Words {
   const names = namesOf(completed);
   const verb = completed.length === 1 ? 'is' : 'are';
   if (response.outcome === 'unknown') return [`${id} cannot tell whether ${names} ${verb} done`, 'step'];
+  if (response.outcome === 'readable') return [`${id} may serve ${names}`, 'step'];
   if (response.outcome !== 'refused') return [`${id} responds to the client: ${names} ${verb} done`, 'step'];
   const { reason = '', leaderId = null } = response;
   const weight = completed[0]?.kind === 'read' ? 'routine' : 'step';

@@ -1,0 +1,3 @@
+/** Compares more runs. */
+
+import './client-truth.system.test.ts';

@@ -1,10 +1,15 @@
-/** Streams the trace of a running server to one client at a time. */
+/** Streams the trace of a running server to any number of clients. */
 
 import type { Server, StepEffects, Timeout } from '../../../generated/server/role.ts';
 import type { LogEntry, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
 import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { generatedCore, type ServerCore } from '../../raft/server-core.ts';
-import { type JoinedIncarnation, TracingCore, type TracingOptions } from '../../raft/trace/tracing-core.ts';
+import {
+  type JoinedIncarnation,
+  type TraceOutput,
+  TracingCore,
+  type TracingOptions,
+} from '../../raft/trace/tracing-core.ts';
 import { tracingDependencies } from './open-trace.ts';
 import { type StreamSink, TraceStream } from './trace-stream.ts';
 
@@ -19,7 +24,8 @@ const watchOptions: TypesOf<WatchOptions> = { timers: 'list', entries: atLeast(0
 
 export class LiveTrace {
   readonly #core: WatchedCore;
-  #stop: (() => void) | null = null;
+  /** For each client, the function that ends its stream. */
+  readonly #stops = new Set<() => void>();
 
   /**
    * `core` is used instead of the generated core. Pass the `core` from openTrace to write a trace file too.
@@ -34,7 +40,7 @@ export class LiveTrace {
   }
 
   get isWatched(): boolean {
-    return this.#stop !== null;
+    return this.#stops.size > 0;
   }
 
   /** @internal The commands in the server's log, including those that are not applied yet. */
@@ -42,24 +48,23 @@ export class LiveTrace {
     return this.#core.log.map(({ command }) => command);
   }
 
-  /** Writes lines until the sink is closed. Ends the stream of the previous client. */
+  /** Writes lines until the sink is closed. A slow sink gets gaps, and delays neither the node nor others. */
   watch(sink: StreamSink, options: WatchOptions): void {
     validateOptions('watch', options, watchOptions);
-    this.close();
     const stream = new TraceStream(sink);
     const unwatch = this.#core.watch(stream, options);
     const stop = () => {
       unwatch();
       stream.close();
-      if (this.#stop === stop) this.#stop = null;
+      this.#stops.delete(stop);
     };
-    this.#stop = stop;
+    this.#stops.add(stop);
     sink.once('close', stop);
   }
 
-  /** Ends the stream of the current client. */
+  /** Ends the streams of all clients. */
   close(): void {
-    this.#stop?.();
+    for (const stop of this.#stops) stop();
   }
 }
 
@@ -69,8 +74,8 @@ type WatchedCoreOptions = Omit<TracingOptions, 'output'>;
 export class WatchedCore implements ServerCore {
   readonly #options: WatchedCoreOptions;
   readonly #core: ServerCore;
-  /** Executes the steps: a tracing core while a watcher is connected, otherwise the plain core. */
-  #active: ServerCore;
+  /** Executes the steps while a watcher is connected; otherwise null. */
+  #tracing: TracingCore | null = null;
   #server: Server | null = null;
   #steps = 0;
   #group: string | null = null;
@@ -78,7 +83,6 @@ export class WatchedCore implements ServerCore {
   constructor(options: WatchedCoreOptions) {
     this.#options = options;
     this.#core = options.core ?? generatedCore;
-    this.#active = this.#core;
   }
 
   get log(): readonly LogEntry[] {
@@ -98,20 +102,25 @@ export class WatchedCore implements ServerCore {
 
   step(server: Server, event: ServerEvent | Timeout, effects: StepEffects): void {
     this.#steps += 1;
-    this.#active.step(server, event, effects);
+    (this.#tracing ?? this.#core).step(server, event, effects);
   }
 
   /**
-   * Starts tracing, replacing any earlier watcher. Call this between two steps of a running server. Returns a
-   * function that stops the trace.
+   * Starts tracing to one more output. Call this between two steps of a running server. Returns a function
+   * that stops this trace.
    */
-  watch(output: TracingOptions['output'], joined: Omit<JoinedIncarnation, 'steps'>): () => void {
+  watch(output: TraceOutput, joined: Omit<JoinedIncarnation, 'steps'>): () => void {
+    if (this.#tracing === null) this.#tracing = this.#join(output, joined);
+    else this.#tracing.addOutput(output, this.#server as Server, joined.entries);
+    return () => {
+      if (this.#tracing?.removeOutput(output) === 0) this.#tracing = null;
+    };
+  }
+
+  #join(output: TraceOutput, joined: Omit<JoinedIncarnation, 'steps'>): TracingCore {
     const tracing = new TracingCore({ ...this.#options, core: this.#core, output });
     if (this.#group !== null) tracing.setGroup(this.#group);
     tracing.join(this.#server as Server, { ...joined, steps: this.#steps });
-    this.#active = tracing;
-    return () => {
-      if (this.#active === tracing) this.#active = this.#core;
-    };
+    return tracing;
   }
 }

@@ -62,6 +62,8 @@ interface Gap {
   keptTo: number;
 }
 
+type TracedEvent = ServerEvent | Timeout | { type: 'Booted' };
+
 const timerEffects = new Set(['startTimer', 'cancelTimer']);
 
 export class TracingCore implements ServerCore {
@@ -70,7 +72,8 @@ export class TracingCore implements ServerCore {
   private recorder: EffectRecorder | null = null;
   private view: TraceView | null = null;
   private steps = 0;
-  private gap: Gap | null = null;
+  /** Each output, with its gap while it is too slow. They share one serialization of each step. */
+  private readonly outputs = new Map<TraceOutput, Gap | null>();
   private readonly timers = new Set<unknown>();
   private isOpen = false;
   private named: lines.NamedServer = {};
@@ -80,6 +83,7 @@ export class TracingCore implements ServerCore {
     validateOptions('TracingCore', options, tracingOptions);
     this.options = options;
     this.core = options.core ?? generatedCore;
+    this.outputs.set(options.output, null);
   }
 
   /** Records the group name in the trace. Throws InvalidOptionsError if it already traces another group. */
@@ -97,9 +101,8 @@ export class TracingCore implements ServerCore {
     this.isOpen = true;
     this.view = null;
     this.steps = 0;
-    this.gap = null;
     this.timers.clear();
-    this.writeIncarnation(state, state.log.length);
+    for (const output of this.outputs.keys()) this.writeIncarnation(output, state, state.log.length);
     const server = this.core.start(state, this.recorder.effects);
     this.recordStep(server, { type: 'Booted' });
     return server;
@@ -115,9 +118,19 @@ export class TracingCore implements ServerCore {
     this.isOpen = true;
     this.steps = steps;
     for (const timer of timers) this.timers.add(timer);
-    this.view = viewOf(server.role, server, this.options.base64);
-    this.writeIncarnation(server, entries);
-    this.writeGap(server, { dropped: steps, keptTo: lastIndexOf(server) });
+    this.addOutput(this.options.output, server, entries);
+  }
+
+  /** @internal Also writes to `output` from now on, beginning as `join` does. Call it between two steps. */
+  addOutput(output: TraceOutput, server: Server, entries: number): void {
+    this.writeIncarnation(output, server, entries);
+    this.writeGap(output, server, { dropped: this.steps, keptTo: lastIndexOf(server) });
+  }
+
+  /** @internal Returns the number of outputs that remain. */
+  removeOutput(output: TraceOutput): number {
+    this.outputs.delete(output);
+    return this.outputs.size;
   }
 
   step(server: Server, event: ServerEvent | Timeout, effects: StepEffects): void {
@@ -136,18 +149,20 @@ export class TracingCore implements ServerCore {
   end(): void {
     if (!this.isOpen) return;
     this.isOpen = false;
-    const dropped = this.gap?.dropped ?? 0;
     const time = this.options.nowMs();
-    const line: lines.EndLine = { kind: 'end', ...this.named, steps: this.steps, dropped, time };
-    this.options.output.appendSeries([jsonLine(line)].values());
+    for (const [output, gap] of this.outputs) {
+      const dropped = gap?.dropped ?? 0;
+      const line: lines.EndLine = { kind: 'end', ...this.named, steps: this.steps, dropped, time };
+      output.appendSeries([jsonLine(line)].values());
+    }
   }
 
   /**
    * Serializes the line immediately, because later steps mutate the state. `entries` is how many entries to
    * include, from the end of the log.
    */
-  private writeIncarnation(state: ServerState, entries: number): void {
-    const { nowMs, version, namesServer = false, output } = this.options;
+  private writeIncarnation(output: TraceOutput, state: ServerState, entries: number): void {
+    const { nowMs, version, namesServer = false } = this.options;
     const { currentTerm, votedFor, snapshot, configurations } = state;
     const omitted = Math.max(0, state.log.length - entries);
     const { index, term } = state.log[omitted - 1] ?? state.logStart;
@@ -171,21 +186,34 @@ export class TracingCore implements ServerCore {
       ...(state.leaseLimits === null ? {} : { leaseLimits: state.leaseLimits }),
       image: { currentTerm, votedFor, snapshot, logStart, lastLogIndex: lastIndexOf(state) },
     };
+    this.outputs.set(output, null);
     output.appendSeries(this.withLog(line, state.log.slice(omitted)));
   }
 
-  private recordStep(
-    server: Server,
-    event: ServerEvent | Timeout | { type: 'Booted' },
-    threw?: string,
-  ): void {
+  private recordStep(server: Server, event: TracedEvent, threw?: string): void {
     const recorder = defined(this.recorder);
     const { orders } = recorder;
     recorder.orders = [];
-    const step = this.steps;
     this.steps += 1;
     this.trackTimers(event, orders);
-    if (this.gap !== null) return this.drop(server, orders);
+    const before = this.view;
+    // A step that every output drops is not serialized.
+    const isWanted = [...this.outputs.values()].includes(null);
+    const line = isWanted ? this.stepLine(server, event, orders, threw) : '';
+    for (const [output, gap] of this.outputs) {
+      if (gap === null && output.append(line)) continue;
+      const keptTo = (before ?? defined(this.view)).lastLogIndex;
+      this.drop(output, server, orders, gap ?? { dropped: 0, keptTo });
+    }
+  }
+
+  /** Serializes the step that was just counted, and remembers the state after it. */
+  private stepLine(
+    server: Server,
+    event: TracedEvent,
+    orders: readonly TracedEffect[],
+    threw?: string,
+  ): string {
     const before = this.view;
     const after = viewOf(server.role, server, this.options.base64);
     const { base64 } = this.options;
@@ -196,7 +224,7 @@ export class TracingCore implements ServerCore {
     const line: lines.StepLine = {
       kind: 'step',
       ...this.named,
-      step,
+      step: this.steps - 1,
       time: this.options.nowMs(),
       event: text.event(event),
       orders: text.orders(orders, server),
@@ -204,24 +232,22 @@ export class TracingCore implements ServerCore {
       ...(threw === undefined ? {} : { threw }),
     };
     this.view = after;
-    if (this.options.output.append(jsonLine(line))) return;
-    this.gap = { dropped: 0, keptTo: before?.lastLogIndex ?? after.lastLogIndex };
-    this.drop(server, orders);
+    return jsonLine(line);
   }
 
   /** Drops a step. Once the output has space again, writes a gap line with the whole state. */
-  private drop(server: Server, orders: readonly TracedEffect[]): void {
-    const gap = defined(this.gap);
+  private drop(output: TraceOutput, server: Server, orders: readonly TracedEffect[], gap: Gap): void {
     gap.dropped += 1;
     for (const effect of orders) gap.keptTo = Math.min(gap.keptTo, keptBy(effect));
-    if (!this.options.output.hasRoom) return;
-    this.gap = null;
-    this.view = viewOf(server.role, server, this.options.base64);
-    this.writeGap(server, gap);
+    this.outputs.set(output, gap);
+    if (output.hasRoom) this.writeGap(output, server, gap);
   }
 
-  private writeGap(server: Server, gap: Gap): void {
-    const { base64, nowMs, output } = this.options;
+  /** Ends the gap. The next step line has the changes since this state. */
+  private writeGap(output: TraceOutput, server: Server, gap: Gap): void {
+    const { base64, nowMs } = this.options;
+    this.outputs.set(output, null);
+    this.view = viewOf(server.role, server, base64);
     const keptTo = Math.max(gap.keptTo, server.logStart.index);
     const line: lines.GapLine = {
       kind: 'gap',

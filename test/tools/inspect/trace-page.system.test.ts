@@ -18,10 +18,7 @@ async function linesOf(response: Response, isEnough: (lines: readonly string[]) 
     if (done) break;
     text += decoder.decode(value, { stream: true });
   }
-  const toEnd = async () => {
-    while (!(await reader.read()).done);
-  };
-  return { lines: lines(), toEnd };
+  return lines();
 }
 
 const stepsIn = (lines: readonly string[]) =>
@@ -33,7 +30,7 @@ describe('/trace', () => {
 
     const response = await fetch(`${url}/trace`);
     await fetch(`${url}/v3/kv/put`, { method: 'POST', body: '{"key":"YQ==","value":"Yg=="}' });
-    const { lines } = await linesOf(response, (read) => JSON.stringify(read).includes('ClientProposal'));
+    const lines = await linesOf(response, (read) => JSON.stringify(read).includes('ClientProposal'));
     await stop();
 
     const file = readFileSync(tracePath, 'utf8').trimEnd().split('\n');
@@ -48,16 +45,17 @@ describe('/trace', () => {
     );
   });
 
-  it('has one client: a new one ends the stream of the previous one', async () => {
+  it('streams to several clients at once', async () => {
     const { url } = await watchedNode();
-    const first = await fetch(`${url}/trace`);
-    const { toEnd } = await linesOf(first, (lines) => lines.length > 2);
+    const responses = [await fetch(`${url}/trace`), await fetch(`${url}/trace`)];
 
-    const second = await fetch(`${url}/trace?entries=0`);
+    await fetch(`${url}/v3/kv/put`, { method: 'POST', body: '{"key":"YQ==","value":"Yg=="}' });
 
-    const { lines } = await linesOf(second, (read) => stepsIn(read).length > 3);
-    await toEnd();
-    expect(lines.length).toBeGreaterThan(4);
+    for (const response of responses) {
+      const lines = await linesOf(response, (read) => read.join().includes('ClientProposal'));
+      expect(lines.join()).toContain('ClientProposal');
+      expect(verdictOn(lines).text).toBe('');
+    }
   });
 
   it('ends when the server stops', async () => {

@@ -6,6 +6,7 @@ import { WatchedCore } from '../../../runtime/node/trace/live-trace.ts';
 import { TraceStream } from '../../../runtime/node/trace/trace-stream.ts';
 import type { TraceLine } from '../../../tools/inspect/protocol/inspection.ts';
 import { ServerTrace } from '../../../tools/inspect/protocol/server-trace.ts';
+import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
 import { toBase64 } from '../../../tools/trace/base64.ts';
 import { bytesOf, NodeCluster } from '../../runtime/raft/node-cluster.ts';
 import { MemoryTrace, verdictOn } from '../trace/traced-cluster.ts';
@@ -85,6 +86,29 @@ describe('a watched server', () => {
     expect(gap).toMatchObject({ keptTo: lastLogIndex, lastLogIndex, state: { logStart: { index: 0 } } });
     await cluster.stop();
   });
+
+  it.each([1, 2, 3])(
+    'sends valid traces to watchers that come, stall and go, and gaps only to slow ones: seed %i',
+    async (seed) => {
+      const random = new SeededRandom(seed);
+      const { cluster, propose, watch } = await unwatchedLeader();
+      const quick = watch();
+      const others = [watch()];
+
+      for (let round = 0; round < 40; round += 1) {
+        if (random.chance(0.2)) others.push(watch());
+        if (random.chance(0.1)) random.pick(others).stop();
+        random.pick(others).trace.isFull = random.chance(0.5);
+        await (random.chance(0.5) ? propose(`${round}`) : cluster.advance(60));
+      }
+
+      await cluster.stop();
+      expect(verdictOn(quick.trace.lines)).toMatchObject({ text: '', figures: { gaps: 1 } });
+      expect(quick.trace.lines.join()).toContain(`"lastLogIndex":${cluster.journal('n1').length + 1}`);
+      expect(others.map(({ trace }) => verdictOn(trace.lines).text).join('')).toBe('');
+      expect(others.some(({ trace }) => verdictOn(trace.lines).figures.gaps > 1)).toBe(true);
+    },
+  );
 
   it('sends nothing after the watcher has gone, and starts again for the next one', async () => {
     const { cluster, propose, watch } = await unwatchedLeader();

@@ -8,8 +8,8 @@ import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
 export interface ServedTrace {
   /**
    * Streams trace lines until the sink closes: a `life` line (the header for this run of the server), the
-   * last `entries` log entries, a `gap` line with the full state, and then one line per step. A new client
-   * replaces the previous one.
+   * last `entries` log entries, a `gap` line with the full state, and then one line per step. Each client has
+   * its own stream.
    */
   watch(sink: StreamSink, entries: number): void;
   /** The commands in this server's log, including unapplied ones. */

@@ -16,6 +16,19 @@ describe('the scenario language', () => {
     );
   });
 
+  const clusterOf = (size: number) =>
+    `cluster ${Array.from({ length: size }, (_, at) => `n${at}`).join(' ')}`;
+
+  test.each([
+    ['the limit is 65536', `cluster n1\npropose n1 "${'x'.repeat(20_000_000)}"`],
+    ['with at most 25 servers', clusterOf(3000)],
+    ['has at most 25 servers', `${clusterOf(25)}\nadd n25`],
+    ['nested more than 100 levels deep', `cluster n1\nevent n1 PeerGone ${'['.repeat(1000)}`],
+    ['Usage: given', `cluster n1\ngiven n1 term 1 log ${'1'.repeat(100)}x`],
+  ])('a script that is too large is refused at once: %s', (reason, script) => {
+    expect(() => play(script, 'a.scenario.txt')).toThrow(reason);
+  });
+
   test.each([
     ['timeout n1 elections', `timeout n1 ${Object.keys(delays.server).join('|')}`],
     ['event n1 Gone', `event n1 ${chartEvents.server.join('|')}`],

@@ -46,6 +46,14 @@ describe("a line in raftchart's own format", () => {
     },
   );
 
+  it('is refused if it is nested too deep, but brackets in a string do not count', () => {
+    const brackets = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
+    const withKey = (key: string) => `${header}\n${line({}).replace('"x"', key)}`;
+
+    expect(() => readHistory(withKey(brackets))).toThrow('the line is nested more than 100 levels deep');
+    expect(readHistory(withKey(`"\\"${brackets}"`)).operations).toHaveLength(1);
+  });
+
   it('may contain blanks, and the header may follow blank lines', () => {
     const spaced = line({}).replaceAll(':', ' : ').replaceAll(',', ' , ');
 

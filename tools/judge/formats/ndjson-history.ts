@@ -1,6 +1,7 @@
 /** Reads histories in raftchart's own format: a header, and one operation per line. See docs/commands.md. */
 
 import { z } from 'zod';
+import { isNestedTooDeep, NESTED_TOO_DEEP } from '../../../runtime/base/json-depth.ts';
 import { appendStore } from '../models/append-store.ts';
 import { keyValueStore } from '../models/key-value-store.ts';
 import { casRegister, register, type Value } from '../models/register.ts';
@@ -90,6 +91,8 @@ function operationOf(
 }
 
 function parsed<Found>(schema: z.ZodType<Found>, text: string, lineNumber: number): Found {
+  if (isNestedTooDeep(text))
+    throw new MalformedHistory(lineNumber, `the line is ${NESTED_TOO_DEEP}`, 'Record its value as a string');
   let json: unknown;
   try {
     json = JSON.parse(text);

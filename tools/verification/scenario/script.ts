@@ -2,6 +2,7 @@
 
 import { delays } from '../../../generated/delays.ts';
 import { chartEvents } from '../../../generated/event-fields.ts';
+import { isNestedTooDeep, NESTED_TOO_DEEP } from '../../../runtime/base/json-depth.ts';
 import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
@@ -22,6 +23,10 @@ export interface Selection {
   /** Selects the nth oldest matching message, from 1. */
   readonly position?: number;
 }
+
+/** The invariants are checked for all pairs of servers after each step, so a large cluster would hang. */
+export const MAX_SERVERS = 25;
+const MAX_COMMAND_CHARACTERS = 65_536;
 
 export const usualLimits: Limits = {
   maxBatchEntries: 100,
@@ -77,6 +82,12 @@ export class ScenarioError extends Error {
  * message.
  */
 export function parseCommand(text: string, location: string, otherVerbs: readonly string[] = []): Command {
+  if (text.length > MAX_COMMAND_CHARACTERS)
+    throw new ScenarioError(
+      // A command that a user has typed is its own location.
+      location === text ? `${text.slice(0, 40)}…` : location,
+      `This command has ${text.length} characters, and the limit is ${MAX_COMMAND_CHARACTERS}. Shorten it.`,
+    );
   const words = text.match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? [];
   const [verb = '', ...rest] = words;
   const read = readers[verb];
@@ -106,6 +117,7 @@ const readers: Readonly<Record<string, Reader>> = {
     const limits = readLimits(words.slice(servers.length));
     if (!areNames(servers) || limits === null)
       return 'cluster n1 n2 n3 [batching 1] [compacting 5] [keeping 1] [pieces 10]';
+    if (servers.length > MAX_SERVERS) return `cluster n1 n2 n3, with at most ${MAX_SERVERS} servers`;
     return { verb: 'cluster', servers, limits };
   },
   timeout: ([server, timer = '', ...more]) => {
@@ -161,7 +173,7 @@ const readers: Readonly<Record<string, Reader>> = {
   lag: (words) => oneServer('lag', words),
   applied: (words) => oneServer('applied', words),
   given: ([server, ...words]) => {
-    const [, term, terms = ''] = /^term (\d+) log ((?:\d+ ?)*)$/.exec(words.join(' ')) ?? [];
+    const [, term, terms = ''] = /^term (\d+) log ([\d ]*)$/.exec(words.join(' ')) ?? [];
     if (!isName(server) || term === undefined) return 'given n1 term 3 log 1 1 3';
     return { verb: 'given', server, term: Number(term), terms: terms.split(' ').map(Number) };
   },
@@ -184,7 +196,8 @@ const readers: Readonly<Record<string, Reader>> = {
   event: ([server, type = '', ...fields]) => {
     const types: readonly string[] = chartEvents.server;
     if (!isName(server) || !types.includes(type)) return `event n1 ${types.join('|')} [{"field": 1}]`;
-    const event = readEvent(type, fields.join(' ') || '{}');
+    const json = fields.join(' ') || '{}';
+    const event = isNestedTooDeep(json) ? `{…}, but not ${NESTED_TOO_DEEP}` : readEvent(type, json);
     return typeof event === 'string' ? `event ${server} ${type} ${event}` : { verb: 'event', server, event };
   },
   transfer: ([server, target = null, ...more]) => {

@@ -1,10 +1,11 @@
-import { gzipSync } from 'node:zlib';
+import { constants, gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { StepLine } from '../../../runtime/raft/trace/trace-lines.ts';
 import { RunHistory } from '../../../tools/inspect/run/run-history.ts';
 import { Timeline } from '../../../tools/inspect/timeline/timeline.ts';
 import { MergedTraces } from '../../../tools/inspect/traces/merged-traces.ts';
 import { takeBatch } from '../../../tools/inspect/traces/trace-batch.ts';
+import { bytesOf } from '../../../tools/inspect/traces/trace-bytes.ts';
 import { answerTo } from '../../../tools/inspect/why/questions/answer.ts';
 import { tracesOf, withClockAhead } from './server-traces.ts';
 
@@ -169,6 +170,30 @@ describe('merged trace files', () => {
     expect([whole.timeline.last, timeline.last]).toEqual([plain.timeline.last, plain.timeline.last]);
   });
 
+  it('show the steps of a packed file that was cut off, and say so', async () => {
+    const cut = new Uint8Array(gzipSync(recorded.n2 ?? '')).slice(0, -200);
+    const plain = await read(
+      file('n2.ndjson', gunzipSync(cut, { finishFlush: constants.Z_SYNC_FLUSH }).toString()),
+    );
+
+    const { merged, timeline } = await read(file('n2.ndjson.gz', cut));
+
+    expect(merged.warning).toContain('n2.ndjson.gz is shown only as far as it can be unpacked');
+    expect(timeline.last).toBe(plain.timeline.last);
+  });
+
+  it.each([
+    ['plain', new Uint8Array(100_001)],
+    ['packed', new Uint8Array(gzipSync(new Uint8Array(100_001)))],
+    [
+      'packed in parts',
+      new Uint8Array(Buffer.concat([60_000, 40_001].map((size) => gzipSync(new Uint8Array(size))))),
+    ],
+  ])('are refused if they are too large: %s', async (_, content) => {
+    await expect(bytesOf(file('n1', content), 100_000)).rejects.toThrow('more than 512 MiB when unpacked');
+    await expect(bytesOf(file('n1', content), 100_001)).resolves.toMatchObject({ isComplete: true });
+  });
+
   it('may not contain the steps of a server twice', async () => {
     const [one, copy] = ['n2.ndjson', 'copy.ndjson'].map((name) => file(name, recorded.n2 ?? ''));
 
@@ -207,9 +232,16 @@ describe('merged trace files', () => {
     ['a packed file', new Uint8Array([0x28, 0xb5, 0x2f, 0xfd]), 'unpack it if it is an archive'],
     [
       'a part of a packed file',
-      new Uint8Array(gzipSync(recorded.n1 ?? '')).subarray(0, 500),
+      new Uint8Array(gzipSync(recorded.n1 ?? '')).subarray(0, 100),
       'its gzip data is incomplete or corrupt. Copy it again',
     ],
+    [
+      'a deep field',
+      `{"kind":"life","x":${'['.repeat(100_000)}${']'.repeat(100_000)}}\n`,
+      'line 1 is nested more than 100 levels deep',
+    ],
+    ['a long line', 'x'.repeat(34 * 1_048_576), 'a line has more than 32 MiB'],
+    ['a time that is no number', '{"kind":"life","time":"now"}\n', 'its time is invalid'],
     ['a binary file', new Uint8Array([0x89, 0x50, 0, 0xff]), 'not UTF-8'],
     ['another text', 'Notes\n', 'the line is not JSON. Open a file written by `raftchart serve --trace`'],
     ['a newer format', `{"kind":"life","format":"raftchart-trace","version":99}\n`, 'it has version 99'],

@@ -82,7 +82,7 @@ describe('the check of trace files', () => {
       'run.ndjson': `\n\n${cluster}`,
       'run.ndjson.gz': gzipSync(cluster),
       'n1.ndjson': server,
-      'n2.ndjson': server,
+      'n2.ndjson': server.replace('"server":"n1"', '"server":"n2"'),
     });
 
     for (const names of [['run.ndjson'], ['run.ndjson.gz'], ['n1.ndjson', 'n2.ndjson']])
@@ -92,12 +92,12 @@ describe('the check of trace files', () => {
   it.each([
     ['none.ndjson', 'there is no file /'],
     ['folder', 'it is not a regular file. Pass the trace files themselves.'],
-    ['empty.ndjson', 'it is empty. Record the run again.'],
-    ['blank.ndjson', 'it is empty. Record the run again.'],
-    ['notes.txt', 'its line 2 is not a trace line. Pass a file written by `npm run verify`'],
-    ['package.json', 'its line 1 is not a trace line.'],
-    ['other.ndjson', 'its line 1 is not a trace line.'],
-    ['incomplete.ndjson', 'its line 1 is not a trace line.'],
+    ['empty.ndjson', 'it is empty. Record the run again'],
+    ['blank.ndjson', 'it is empty. Record the run again'],
+    ['notes.txt', '2: the line is not JSON. Open a file written by `raftchart serve --trace`'],
+    ['package.json', '1: the line is not JSON.'],
+    ['other.ndjson', '1: it is not a trace line.'],
+    ['incomplete.ndjson', '1: it is not a trace line.'],
     ['picture.png', 'line 1 is not UTF-8 text.'],
     ['newer.ndjson', 'it has version 99 of the format'],
     ['part.ndjson.gz', 'its gzip data is incomplete or corrupt. Copy it again.'],
@@ -117,7 +117,8 @@ describe('the check of trace files', () => {
 
     const checked = checkTraceFiles([join(folder, name)]);
 
-    await expect(checked).rejects.toThrow(`Cannot open ${join(folder, name)}: ${reason}`);
+    await expect(checked).rejects.toThrow(`${join(folder, name)}:`);
+    await expect(checked).rejects.toThrow(reason);
   });
 
   it('refuses the trace of a whole cluster beside other files', async () => {

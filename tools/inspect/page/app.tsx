@@ -5,12 +5,13 @@
  */
 
 import './layout.css';
+import { useErrorBoundary } from 'preact/hooks';
 import { CloseButton, setting } from './button.tsx';
 import { lazyComponent } from './lazy-component.tsx';
 import { ActionBar, NowView } from './now/now-view.tsx';
 import { routeOf } from './sources/open.ts';
 import { TopBar } from './top-bar.tsx';
-import { errorMessage, isOtherProgram, source, timeline, view } from './view-state.ts';
+import { errorMessage, isOtherProgram, openedTimeline, source, timeline, view } from './view-state.ts';
 
 /** Loaded after the cluster is shown. */
 const ChartSection = lazyComponent(async () => (await import('./chart/chart-section.tsx')).ChartSection);
@@ -35,7 +36,7 @@ export function App() {
         </p>
       )}
       {edits !== undefined && <EditBar route={edits} />}
-      <Run />
+      <Run key={openedTimeline.value} />
       <Help />
     </>
   );
@@ -47,8 +48,20 @@ function TourPlaceholder() {
   return tour !== undefined || playground?.options.hasClient === true ? <div class="tour-place" /> : null;
 }
 
-/** The view of one run. */
+/** The view of one run. A damaged trace may have any value in any field, and must not end the whole page. */
 function Run() {
+  const [error] = useErrorBoundary();
+  if (error !== undefined)
+    return (
+      <main class="nothing">
+        <h2>This run cannot be shown</h2>
+        <p>{`${error}. If it is a trace, check it with raftchart validate-trace.`}</p>
+      </main>
+    );
+  return <RunView />;
+}
+
+function RunView() {
   if (view.value === 'health') return <HealthView />;
   if (timeline.value.isEmpty) return <Nothing />;
   return view.value === 'now' ? <Now /> : <Time />;

@@ -16,8 +16,10 @@ const IDENTIFYING = ['isExpress', 'pieceNumber'];
  */
 export function keyOf(message: TracedMessage): string {
   let key = message.type;
+  // The events of other XState programs may have any type, such as 'constructor'.
+  const defaulted = Object.hasOwn(defaultedFields, key) ? defaultedFields[key] : undefined;
   for (const name of Object.keys(message).sort()) {
-    if (defaultedFields[message.type]?.includes(name) && !IDENTIFYING.includes(name)) continue;
+    if (defaulted?.includes(name) && !IDENTIFYING.includes(name)) continue;
     const value = message[name];
     if (name === 'entries' && Array.isArray(value)) key += ` ${entryCountOf(value)}`;
     else if (typeof value !== 'object' && name !== 'type') key += ` ${value}`;

@@ -51,6 +51,9 @@ describe('a live cluster that allows faults', () => {
     await page.keyboard.press('z');
     await eventually(() => wordsOf(page, leader)).toContain('paused');
     await eventually(() => otherLeaders(page, leader).count()).toBe(1);
+    await page.reload();
+    await eventually(() => wordsOf(page, leader)).toBe('leader, paused');
+    await page.click(`[data-server=${leader}]`);
     await page.click('button:text-is("Resume")');
 
     await awaitNewerTerm(shown);

@@ -11,6 +11,7 @@ import { desk } from '../../tools/inspect/programs/desk.ts';
 import { factory, factoryEvents, WORKERS } from '../../tools/inspect/programs/factory.ts';
 import { player } from '../../tools/inspect/programs/player.ts';
 import { orders, shop } from '../../tools/inspect/programs/shop.ts';
+import { startInspector } from '../../tools/inspect/started-inspector.ts';
 import { eventually } from './eventually.ts';
 import { leavePage, openPage, sharedBrowser } from './opened-page.ts';
 
@@ -149,6 +150,55 @@ it('has one lane for each actor, also of a program that runs twice, and none for
   const lanes = () => page.locator('.strip .lane-name').allTextContents();
   await eventually(async () => (await lanes()).join()).toBe('shop,shop 2,warehouse,warehouse 2');
   expect(errors).toEqual([]);
+});
+
+it('draws what it has of a chart that was cut off, and names the option', async () => {
+  const nested = (name: string, state: object) => ({ initial: name, states: { [name]: state } });
+  const saving = { initial: 'idle', states: { idle: { on: { save: { target: 'busy' } } }, busy: {} } };
+
+  const { page, errors } = await shown(
+    createMachine(nested('user', nested('editor', nested('saving', saving)))),
+  );
+
+  await page.locator('[data-active][data-state="user.editor.saving.idle"]').waitFor();
+  expect(await page.locator('.program-charts').textContent()).toContain('serializationDepthLimit');
+  expect(errors).toEqual([]);
+});
+
+it('says that a chart is too large to draw', async () => {
+  const states = Object.fromEntries(Array.from({ length: 501 }, (_, number) => [`s${number}`, {}]));
+
+  const { page } = await shown(createMachine({ initial: 's0', states }));
+
+  await eventually(() => page.locator('.program-charts').textContent()).toContain('more than 500 states');
+});
+
+it('shows actors without a chart, and their events, not as servers', async () => {
+  const { page, errors, url } = await openInspector();
+  const inspector = createWebSocketInspector({ url: url.replace('http', 'ws') });
+  onTestFinished(() => inspector.stop());
+
+  for (const name of ['speaker', 'listener']) inspector.actor(name);
+  inspector.event('listener', 'question', { source: 'speaker' });
+
+  await eventually(() => page.locator('.program-events').textContent()).toContain(
+    'listener gets question from speaker',
+  );
+  expect(await page.locator('[data-actor]').count()).toBe(2);
+  expect(await page.locator('[data-server]').count()).toBe(0);
+  expect(errors).toEqual([]);
+});
+
+it('/stately says if stately.ai cannot be reached, and links to our own view', async () => {
+  const { url } = await startInspector({ stately: true });
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  await page.route('https://stately.ai/**', (route) => route.abort('internetdisconnected'));
+
+  await page.goto(`${url}/stately`);
+
+  await eventually(() => page.getByRole('status').textContent()).toContain('check your internet connection');
+  expect(await page.getByRole('link', { name: "raftchart's own inspector" }).getAttribute('href')).toBe('/');
 });
 
 it('says why no server is shown, and has no lane for its address', async () => {

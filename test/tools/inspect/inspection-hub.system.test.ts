@@ -1,9 +1,10 @@
 /** Pages get every message, or a note about skipped ones and then the whole state again. */
 
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Inspection } from '../../../tools/inspect/protocol/inspection.ts';
 import { InspectionHub } from '../../../tools/inspect/serve/inspection-hub.ts';
 import { LiveServer } from '../../../tools/inspect/serve/live-server.ts';
+import { statelySocket } from '../../../tools/inspect/serve/stately.ts';
 import { watchedNode } from './watched-server.ts';
 import { isNote, MemoryPage } from './watching-page.ts';
 
@@ -140,6 +141,16 @@ describe('a slow page', () => {
       { snapshot: { value: '3' } },
       { snapshot: { value: '4' } },
     ]);
+  });
+
+  it("is disconnected if it is Stately's, which could not learn of the actors that have stopped", () => {
+    const hub = new InspectionHub({ nowMs, bounds: many });
+    const slow = { bufferedAmount: 100_000_000, send: vi.fn(), terminate: vi.fn() };
+    hub.addPage(statelySocket(slow, false), 'essentials');
+
+    hub.open().publish(stopped('a'));
+
+    expect(slow.terminate).toHaveBeenCalled();
   });
 
   it('has time to receive the stored messages', () => {

@@ -54,7 +54,15 @@ describe('the inspector', () => {
       '<p>the page</p>',
     ]);
     expect(script.headers.get('content-type')).toBe('text/javascript; charset=utf-8');
-    for (const path of ['/..%2fsecret.txt', '/%2e%2e/secret.txt', '/assets', '/none.js', '/%zz', '/stately'])
+    for (const path of [
+      '/..%2fsecret.txt',
+      '/%2e%2e/secret.txt',
+      '/assets',
+      '/none.js',
+      '/%zz',
+      '/stately',
+      `/${'x'.repeat(5000)}`,
+    ])
       expect(await statusFor(url + path, '127.0.0.1')).toBe(404);
     expect(await statusFor(`${url}/`, 'rebound.example')).toBe(403);
   });

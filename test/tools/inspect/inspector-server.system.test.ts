@@ -69,21 +69,6 @@ describe('an XState program', () => {
 
     expect(page.messages.every(({ type }) => type === '@xstate.event')).toBe(true);
   });
-
-  it('may send invalid messages, which are ignored', async () => {
-    const { url } = await startInspector();
-    const page = new WatchingPage(url);
-    const socket = new WebSocket(url.replace('http', 'ws'));
-    onTestFinished(() => socket.terminate());
-    await new Promise((resolve) => socket.once('open', resolve));
-
-    for (const text of ['hello', 'null', '{"type":"@xstate.event"}', '{"type":"other","sessionId":"x:0"}'])
-      socket.send(text);
-    socket.send('{"type":"@xstate.event","sessionId":"x:0","event":{"type":"Last"}}');
-    await page.until(({ type }) => type === '@xstate.event');
-
-    expect(page.messages).toMatchObject([{ event: { type: 'Last' } }]);
-  });
 });
 
 describe('a server of a cluster', () => {

@@ -191,8 +191,9 @@ describe('a gap in a trace', () => {
 
     const inspections = inspectionsOf(parsed(traced.trace('n1').lines));
 
-    expect(inspections.slice(-2)).toMatchObject([
+    expect(inspections.slice(-3)).toMatchObject([
       { note: { kind: 'dropped', count: 1 } },
+      { sessionId: 'n1', snapshot: { status: 'stopped' } },
       { note: { kind: 'down' } },
     ]);
   });

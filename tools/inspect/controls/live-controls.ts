@@ -11,6 +11,8 @@ export interface LiveControlsOptions {
   servers(): readonly ControlledServer[];
   /** Null if this process did not start the servers. */
   readonly processes: ProcessFaults | null;
+  /** Called when a server's process has been sent SIGKILL. */
+  readonly onKill?: (name: string) => void;
   /** Sends a note to every connected browser. */
   readonly notify: (note: ClusterNote['note']) => void;
 }
@@ -32,6 +34,10 @@ export class LiveControls {
 
   constructor(options: LiveControlsOptions) {
     this.#options = options;
+  }
+
+  get isAnyPaused(): boolean {
+    return this.#paused.size > 0;
   }
 
   /** Resolves when the command has completed. Rejects with the reason if it fails. */
@@ -79,6 +85,7 @@ export class LiveControls {
     if (processes === null) throw new Error(`Cannot ${processVerbs[verb]} ${name}: ${NOT_STARTED_HERE}.`);
     const wasPaused = this.#paused.delete(name);
     processes[processVerbs[verb]](name);
+    if (verb === 'crash') this.#options.onKill?.(name);
     if (verb === 'pause') {
       this.#paused.add(name);
       notify({ kind: 'pause', server: name, text: `${name} is paused.` });

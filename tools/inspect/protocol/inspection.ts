@@ -83,16 +83,22 @@ export interface ClusterNote {
   readonly timeMs: number;
   readonly note:
     | {
-        readonly kind: 'down' | 'up';
+        /** `disconnected`: its trace does not arrive, and it is unknown whether the server is running. */
+        readonly kind: 'down' | 'disconnected';
         readonly server: string;
         readonly text: string;
+        /**
+         * How it is known to be down: its process was killed, its trace ends with or without an `end` line,
+         * or its port refuses connections. Default: 'killed'.
+         */
+        readonly cause?: 'killed' | 'stopped' | 'traceEnds' | 'refused';
         /** The server has never reported its name, so `server` is the address at which it was expected. */
         readonly isUnnamed?: true;
         /** It was already down when the inspector connected, so the time is not that of the fault. */
         readonly wasDown?: true;
       }
     /** A paused server takes no steps until it resumes. */
-    | { readonly kind: 'pause' | 'resume'; readonly server: string; readonly text: string }
+    | { readonly kind: 'up' | 'pause' | 'resume'; readonly server: string; readonly text: string }
     | { readonly kind: 'lost'; readonly from: string; readonly to: string; readonly text: string }
     | ({ readonly kind: 'partition'; readonly text: string } & Partition)
     /** The number of messages that were dropped because the consumer was too slow. */
@@ -107,6 +113,6 @@ export interface ClusterNote {
         readonly id: string | null;
         readonly text: string;
       }
-    /** A caption of a tour, or a command of a script. */
-    | { readonly kind: 'story' | 'command'; readonly text: string };
+    /** A caption of a tour, a command of a script, or why the inspector has rejected a program's message. */
+    | { readonly kind: 'story' | 'command' | 'rejected'; readonly text: string };
 }

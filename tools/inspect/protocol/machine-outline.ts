@@ -43,11 +43,19 @@ export function outlineOf(definition: string): StateOutline | null {
     const config: unknown = JSON.parse(definition);
     if (!isJson(config)) return null;
     const name = String(config.id ?? 'machine');
-    return stateOf(config, { path: '', name, isInitial: false, ids: idsIn(config, '', name) });
+    return stateOf(config, { path: '', name, id: name, isInitial: false, ids: idsIn(config, '', name) });
   } catch {
     return null;
   }
 }
+
+const CUT_OFF = /"\[(?:Object|Array)\]"/;
+
+/** True if @statelyai/inspect has left out parts of the chart, as it does below 10 levels of JSON. */
+export const isCutOff = (definition: string): boolean =>
+  CUT_OFF.test(definition) &&
+  outlineOf(definition) !== null &&
+  CUT_OFF.test(JSON.stringify({ ...JSON.parse(definition), context: null }));
 
 /** The paths of all states by their ids. */
 type Ids = ReadonlyMap<string, string>;
@@ -55,6 +63,7 @@ type Ids = ReadonlyMap<string, string>;
 interface Position {
   readonly path: string;
   readonly name: string;
+  readonly id: string;
   readonly isInitial: boolean;
   readonly ids: Ids;
 }
@@ -72,7 +81,7 @@ const statesOf = ({ states }: Json) =>
   namedLists(states).filter((entry): entry is [string, Json] => isJson(entry[1]));
 
 function stateOf(config: Json, position: Position): StateOutline {
-  const { path, name, isInitial, ids } = position;
+  const { path, name, id, isInitial, ids } = position;
   const states = statesOf(config);
   const kind = config.type ?? (states.length > 0 ? 'compound' : 'atomic');
   return {
@@ -83,15 +92,19 @@ function stateOf(config: Json, position: Position): StateOutline {
     description: textOf(config.description),
     entry: namesOf(config.entry),
     exit: namesOf(config.exit),
-    invoked: invokedIn(config, idAt(position)),
+    invoked: invokedIn(config, id),
     transitions: transitionsOf(config, position),
     children: states.map(([key, state]) =>
-      stateOf(state, { path: joined(path, key), name: key, isInitial: initialOf(config) === key, ids }),
+      stateOf(state, {
+        path: joined(path, key),
+        name: key,
+        id: textOf(state.id) || `${id}.${key}`,
+        isInitial: initialOf(config) === key,
+        ids,
+      }),
     ),
   };
 }
-
-const idAt = ({ path, ids }: Position) => [...ids].find(([, each]) => each === path)?.[0] ?? '';
 
 const invokedIn = ({ invoke }: Json, state: string): readonly InvokedActor[] =>
   listOf(invoke)
@@ -107,8 +120,7 @@ function initialOf({ initial }: Json): unknown {
 
 function transitionsOf(config: Json, position: Position): readonly TransitionOutline[] {
   const { after, on, always, onDone, invoke } = config;
-  const { path, ids } = position;
-  const id = idAt(position);
+  const { path, id, ids } = position;
   const invoked = invokedIn(config, id);
   const listed = (name: string, event: string, given: unknown) =>
     listOf(given).map((one) =>
@@ -161,9 +173,8 @@ function targetPath(target: string, path: string, ids: Ids): string {
   if (target.startsWith('.')) return joined(path, target.slice(1));
   if (!target.startsWith('#')) return joined(path.split('.').slice(0, -1).join('.'), target);
   const name = target.slice(1);
-  const id = [...ids.keys()]
-    .filter((each) => name === each || name.startsWith(`${each}.`))
-    .reduce((longest, each) => (each.length > longest.length ? each : longest), '');
+  let id = name;
+  while (id !== '' && !ids.has(id)) id = id.slice(0, Math.max(0, id.lastIndexOf('.')));
   const rest = name.slice(id.length + 1);
   const found = ids.get(id) ?? '';
   return rest === '' ? found : joined(found, rest);

@@ -26,7 +26,8 @@ type StepEvent = { readonly type: string; readonly from?: unknown };
 
 export class RaftMessages {
   readonly #definitions: ChartDefinitions = chartDefinitions();
-  #isRegistered = false;
+  /** The server's last state for consumers. Null before its registration, and after it has stopped. */
+  #running: { readonly server: string; readonly snapshot: object } | null = null;
   #followers: Followers = {};
   #count = 0;
 
@@ -36,34 +37,54 @@ export class RaftMessages {
     const line = lines.at(-1);
     const event = (line?.kind === 'step' ? line.event : { type: 'Gap' }) as StepEvent;
     const isStart = lines[0]?.kind === 'life' && line?.kind === 'step';
-    const messages = isStart || !this.#isRegistered ? [this.#register(step)] : [];
+    const messages = isStart ? [...this.stop(step.timeMs)] : [];
+    if (this.#running === null) messages.push(this.#register(step));
     const sourceId = typeof event.from === 'string' ? event.from : undefined;
     if (line?.kind === 'step')
       messages.push({ type: '@xstate.event', ...this.#stamp(step, server), sourceId, event });
-    messages.push({ ...this.#snapshot(step, server, event, snapshotOf(step)), raft: step });
-    return [...messages, ...this.#changeFollowers(step, view.followers ?? {}, event)];
+    const snapshot = snapshotOf(step);
+    this.#running = { server, snapshot };
+    messages.push({ ...this.#snapshot(step, server, event, snapshot), raft: step });
+    const followers = snapshot.status === 'active' ? (view.followers ?? {}) : {};
+    return [...messages, ...this.#changeFollowers(step, followers, event, this.#ownEvents(step))];
+  }
+
+  /** Stops the server's actor, and its children before it, as XState does. */
+  stop(timeMs: number): readonly Inspection[] {
+    if (this.#running === null) return [];
+    const { server, snapshot } = this.#running;
+    this.#running = null;
+    const [moment, event] = [{ server, timeMs }, { type: 'xstate.stop' }];
+    const children = this.#changeFollowers(moment, {}, event, new Map());
+    return [...children, this.#snapshot(moment, server, event, { ...snapshot, status: 'stopped' })];
   }
 
   /**
-   * Registers the server first if necessary. A note about dropped steps can arrive before the server's first
-   * state, but consumers must get the registration of an actor before any message about it.
+   * A note about dropped steps can arrive before the server's first state, but consumers must get the
+   * registration of an actor before any message about it.
    */
-  #note(note: ClusterNote): readonly Inspection[] {
-    const server = 'server' in note.note ? note.note.server : null;
-    if (this.#isRegistered || server === null) return [note];
-    return [this.#register({ server, timeMs: note.timeMs }), note];
+  #note(message: ClusterNote): readonly Inspection[] {
+    const { note, timeMs } = message;
+    if (note.kind === 'down') return [...this.stop(timeMs), message];
+    if (note.kind !== 'dropped' || note.server === null || this.#running !== null) return [message];
+    return [this.#register({ server: note.server, timeMs }), message];
   }
 
   #register(moment: MomentOfServer): Inspection {
-    this.#isRegistered = true;
-    return this.#registration(moment, moment.server, { status: 'active' });
+    const snapshot = { status: 'active' };
+    this.#running = { server: moment.server, snapshot };
+    return this.#registration(moment, moment.server, snapshot);
   }
 
-  /** Messages for the child actors that have started, changed or stopped. */
-  #changeFollowers(step: TracedStep, after: Followers, event: StepEvent): readonly Inspection[] {
+  /** Messages for the child actors that have started, changed or stopped. `own` has their own events. */
+  #changeFollowers(
+    step: MomentOfServer,
+    after: Followers,
+    event: StepEvent,
+    own: ReadonlyMap<string, StepEvent>,
+  ): readonly Inspection[] {
     const before = this.#followers;
     this.#followers = after;
-    const own = this.#ownEvents(step);
     return [...new Set([...Object.keys(before), ...Object.keys(after)])].flatMap((id) => {
       const [earlier, now] = [before[id], after[id]];
       if (JSON.stringify(earlier) === JSON.stringify(now)) return [];
@@ -100,7 +121,7 @@ export class RaftMessages {
     };
   }
 
-  #snapshot(step: TracedStep, sessionId: string, event: StepEvent, snapshot: object): SnapshotInspection {
+  #snapshot(step: MomentOfServer, sessionId: string, event: StepEvent, snapshot: object): SnapshotInspection {
     return {
       type: '@xstate.snapshot',
       ...this.#stamp(step, sessionId),
@@ -111,14 +132,14 @@ export class RaftMessages {
 
   #stamp({ server, timeMs }: MomentOfServer, sessionId: string) {
     this.#count += 1;
-    const id = `${server}.${this.#count}`;
+    const id = `${server}.${timeMs}.${this.#count}`;
     // `@statelyai/inspect` calls this the version of its protocol.
     const version = { _version: '0.7.2' };
     return { sessionId, rootId: server, id, createdAt: String(timeMs), ...version, raft: null };
   }
 }
 
-function snapshotOf({ lines, view }: TracedStep): object {
+function snapshotOf({ lines, view }: TracedStep) {
   const line = lines.at(-1);
   const shown = { value: valueOfRole(view.role), context: view };
   if (line?.kind === 'step' && line.threw !== undefined)

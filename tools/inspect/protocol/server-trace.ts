@@ -129,7 +129,7 @@ export class ServerTrace {
 
   #end(timeMs: number, dropped: number): readonly ClusterNote[] {
     const server = this.#server;
-    const note = { kind: 'down', server, text: `${server} was stopped.` } as const;
+    const note = { kind: 'down', server, cause: 'stopped', text: `${server} was stopped.` } as const;
     const down: ClusterNote = { type: '@raftchart.note', timeMs, note };
     return dropped === 0 ? [down] : [this.#dropped(timeMs, dropped), down];
   }

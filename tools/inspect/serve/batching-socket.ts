@@ -45,7 +45,7 @@ const isStep = (message: Message) => message.type === '@raftchart.step';
 function overtakes(one: Message, other: Message): boolean {
   if (!isStep(other)) return false;
   // The peers of a killed server may react before the inspector notices that it is down.
-  if (one.type === '@raftchart.note' && one.note.kind === 'down')
+  if (one.type === '@raftchart.note' && (one.note.kind === 'down' || one.note.kind === 'disconnected'))
     return one.note.server !== other.server && one.timeMs - REORDER_MS < other.timeMs;
   return isStep(one) && one.server !== other.server && one.timeMs < other.timeMs;
 }

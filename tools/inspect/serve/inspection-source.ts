@@ -86,5 +86,7 @@ function bufferedMessage(message: Inspection, text: string, sequence: number): B
   const { type } = message;
   if (type === '@raftchart.note') return { sequence, text, type, sessionId: '', isLast: false };
   const status = type === '@xstate.snapshot' ? message.snapshot.status : 'active';
-  return { sequence, text, type, sessionId: message.sessionId, isLast: status === 'stopped' };
+  // A program's promise ends as 'done' or 'error'. A halted server is still shown, until it is stopped.
+  const isLast = message.raft === undefined ? status !== 'active' : status === 'stopped';
+  return { sequence, text, type, sessionId: message.sessionId, isLast };
 }

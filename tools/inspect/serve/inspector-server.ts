@@ -16,16 +16,18 @@ import { LiveControls } from '../controls/live-controls.ts';
 import { HealthWatch } from '../health/health-watch.ts';
 import { HostPoller } from '../health/hosts/host-poller.ts';
 import { ServerPoller } from '../health/server-poller.ts';
+import type { ClusterNote } from '../protocol/inspection.ts';
 import type { SpecWatch } from '../watch/spec-watch.ts';
 import { BatchingSocket, REORDER_MS } from './batching-socket.ts';
 import { InspectionHub } from './inspection-hub.ts';
+import type { InspectionSource } from './inspection-source.ts';
 import { LiveServer } from './live-server.ts';
 import type { PageSocket } from './page-connection.ts';
 import { builtPage, sendFile } from './page-files.ts';
+import { MAX_MESSAGE_BYTES, readProgram } from './program-connection.ts';
 import { ProgramIds } from './program-ids.ts';
-import { MAX_WAIT_MS, ProgramSteps, readMessage } from './program-steps.ts';
 import { handleCommand, streamEdits, streamHealth, TraceRoutes } from './routes.ts';
-import { STATELY_PAGE, withoutValues } from './stately.ts';
+import { STATELY_PAGE, statelySocket } from './stately.ts';
 import type { WatchedServer } from './trace-connection.ts';
 
 export interface InspectorOptions {
@@ -63,8 +65,13 @@ const WATCH_META = '<meta name="watch" content="inspect?watch=batches" />';
 const HEALTH_META = '<meta name="health" content="health" />';
 const COMMANDS_META = '<meta name="commands" content="commands" />';
 const EDITS_META = '<meta name="edits" content="edits" />';
-/** A larger message closes the connection. */
-const MAX_MESSAGE_BYTES = 16 * 1_048_576;
+/** Each program has its own buffer in the hub. */
+const MAX_PROGRAMS = 32;
+const TOO_MANY_PROGRAMS =
+  `A program was disconnected: the limit is ${MAX_PROGRAMS} at once. ` +
+  'Let your actors share one inspector.';
+/** A close code of WebSockets. */
+const TRY_AGAIN_LATER = 1013;
 
 export class InspectorServer {
   readonly #options: InspectorOptions;
@@ -74,6 +81,9 @@ export class InspectorServer {
   readonly #nowMs = () => performance.timeOrigin + performance.now();
   #liveServers: readonly LiveServer[] = [];
   readonly #takenIds = new Map<string, ProgramIds>();
+  #programCount = 0;
+  /** The notes that belong to no server or program. */
+  readonly #notes: InspectionSource;
   readonly #controls: LiveControls | null;
   readonly #traces: TraceRoutes;
   /** Polls the cluster for the Health view. Null if there are neither servers nor hosts to poll. */
@@ -84,6 +94,7 @@ export class InspectorServer {
     this.#traces = new TraceRoutes(options.traces ?? []);
     this.#health = watchHealth(options);
     this.#hub = new InspectionHub({ nowMs: this.#nowMs });
+    this.#notes = this.#hub.open();
     this.#controls = options.controls === undefined ? null : this.#openControls(options.controls.processes);
     this.#http = createServer((request, response) => this.#handle(request, response));
     this.#http.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
@@ -142,25 +153,31 @@ export class InspectorServer {
   }
 
   #openControls(processes: ProcessFaults | null): LiveControls {
-    const source = this.#hub.open();
     return new LiveControls({
       processes,
+      onKill: (name) => this.#liveServers.find((server) => server.name === name)?.noticeKill(),
       servers: () => this.#liveServers,
-      notify: (note) => source.publish({ type: '@raftchart.note', timeMs: this.#nowMs(), note }),
+      notify: (note) => this.#notify(note),
     });
+  }
+
+  #notify(note: ClusterNote['note']): void {
+    this.#notes.publish({ type: '@raftchart.note', timeMs: this.#nowMs(), note });
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
     if (!isLocalRequest(request))
       return void socket.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n');
-    const { pathname, searchParams } = new URL(request.url ?? '/', 'http://127.0.0.1');
-    const watches = pathname === '/inspect' ? searchParams.get('watch') : null;
+    const [path, query] = (request.url ?? '/').split('?');
+    const watches = path === '/inspect' ? new URLSearchParams(query).get('watch') : null;
     this.#sockets.handleUpgrade(request, socket, head, (connection) => {
       connection.on('error', () => connection.terminate());
       if (watches === null) this.#addProgram(connection);
       else if (watches === 'batches') this.#addWebApp(connection);
-      else this.#addPage(connection, watches === 'essentials' ? 'essentials' : 'everything');
+      else if (watches !== 'essentials') this.#addPage(connection, 'everything', connection);
+      else
+        this.#addPage(connection, watches, statelySocket(connection, this.#options.statelyValues === true));
     });
   }
 
@@ -173,13 +190,14 @@ export class InspectorServer {
     connection.on('close', () => clearInterval(timer));
   }
 
-  #addPage(connection: WebSocket, wants: 'everything' | 'essentials', socket: PageSocket = connection): void {
-    const isStately = wants === 'essentials' && this.#options.statelyValues !== true;
-    const page = this.#hub.addPage(isStately ? withoutValues(socket) : socket, wants);
+  #addPage(connection: WebSocket, wants: 'everything' | 'essentials', socket: PageSocket): void {
+    const page = this.#hub.addPage(socket, wants);
     if (this.#liveServers.length === 0) this.#followServers();
     connection.on('close', () => {
       this.#hub.removePage(page);
-      if (this.#hub.pageCount === 0 && !this.#options.isAlwaysOn) this.#unfollowServers();
+      // A paused server could not send its state to the next page.
+      const isNeeded = this.#options.isAlwaysOn || this.#controls?.isAnyPaused === true;
+      if (this.#hub.pageCount === 0 && !isNeeded) this.#unfollowServers();
     });
   }
 
@@ -201,23 +219,16 @@ export class InspectorServer {
   }
 
   #addProgram(connection: WebSocket): void {
+    if (this.#programCount >= MAX_PROGRAMS) {
+      this.#notify({ kind: 'rejected', text: TOO_MANY_PROGRAMS });
+      return connection.close(TRY_AGAIN_LATER, TOO_MANY_PROGRAMS);
+    }
     const ids = new ProgramIds(this.#takenIds);
     const source = this.#hub.open();
-    const steps = new ProgramSteps((message) => source.publish(message), this.#nowMs);
-    let timer: NodeJS.Timeout | undefined;
-    // A timer may fire slightly early, so steps can still be pending when it does.
-    const release = () => {
-      steps.release();
-      clearTimeout(timer);
-      if (steps.isWaiting) timer = setTimeout(release, MAX_WAIT_MS);
-    };
-    connection.on('message', (data) => {
-      const message = readMessage(String(data));
-      if (message === null) return;
-      steps.take(ids.renamed(message));
-      release();
-    });
+    this.#programCount += 1;
+    readProgram(connection, source, ids, this.#nowMs);
     connection.on('close', () => {
+      this.#programCount -= 1;
       ids.release();
       this.#hub.close(source);
     });

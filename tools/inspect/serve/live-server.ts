@@ -19,6 +19,23 @@ export interface LiveServerOptions {
 
 /** The delay between connection attempts. */
 const RETRY_MS = 250;
+/** The delay before the first attempt, which tells a dead server from a lost connection. */
+const FIRST_RETRY_MS = 20;
+/** A running server takes a step at least with every heartbeat. */
+const SILENCE_MS = 5000;
+
+interface Stream extends TraceConnection {
+  close(): void;
+}
+
+/** The first messages of a stream, held back until they have the server's whole state. */
+interface Beginning {
+  readonly actors: RaftMessages;
+  readonly messages: Inspection[];
+  readonly isRenewal: boolean;
+  /** Open pages have all steps before this one. */
+  readonly firstNewStep: number;
+}
 
 export class LiveServer {
   readonly endpoint: string;
@@ -30,20 +47,22 @@ export class LiveServer {
   #name: string;
   #ids: ReadonlyMap<string, string> = new Map();
   #trace = new ServerTrace();
-  #messages = new RaftMessages();
-  /** The next connection, which takes over at the end of the current one. */
-  #renewal: Promise<TraceConnection | null> | null = null;
+  /** The actors that pages know of. */
+  #actors = new RaftMessages();
+  #beginning: Beginning | null = null;
+  /** The next connection, which takes over once the current one has delivered the steps before it. */
+  #renewal: Stream | null = null;
   #nextStep = 0;
-  #isUp: boolean | null = null;
-  /** The first messages of a new connection, held back until the server's state is complete. */
-  #beginning: Inspection[] | null = null;
+  /** `killed`: the inspector has sent the signal, and the last steps may still arrive. */
+  #state: 'new' | 'up' | 'killed' | 'disconnected' | 'down' = 'new';
+  readonly #silence = setTimeout(() => this.#noticeSilence(), SILENCE_MS).unref();
 
   constructor(options: LiveServerOptions) {
     this.#options = options;
     this.endpoint = options.server.endpoint;
     this.client = options.server.client;
     this.#name = options.server.name ?? options.server.endpoint;
-    this.#source = options.hub.open(() => this.#renew());
+    this.#source = options.hub.open(() => void this.#renew());
     void this.#follow();
   }
 
@@ -55,104 +74,144 @@ export class LiveServer {
     return this.#ids;
   }
 
+  /** Reports that the inspector has killed the server, which the end of a stream alone does not show. */
+  noticeKill(): void {
+    if (this.#state !== 'down') this.#state = 'killed';
+  }
+
   /** Also removes the stored messages of the server. */
   close(): void {
     this.#ending.abort();
+    clearTimeout(this.#silence);
     this.#options.hub.remove(this.#source);
   }
 
   async #follow(): Promise<void> {
-    const { server } = this.#options;
     const { signal } = this.#ending;
     while (!signal.aborted) {
+      const beganMs = performance.now();
       try {
-        await this.#listen(await connectToTrace(server, signal), false);
-        for (let next = await this.#takeRenewal(); next !== null; next = await this.#takeRenewal())
-          await this.#listen(next, true);
-        this.#noticeDown('the connection was closed');
+        let next = await this.#listen(await this.#connect(), false);
+        while (next !== null) next = await this.#listen(next, true);
+        this.#noticeFailure('the connection was closed');
       } catch (thrown) {
-        this.#noticeDown(reasonOf(thrown));
+        this.#noticeFailure(reasonOf(thrown));
       }
-      await delay(RETRY_MS, undefined, { signal }).catch(() => {});
+      const waitMs = Math.max(FIRST_RETRY_MS, beganMs + RETRY_MS - performance.now());
+      await delay(waitMs, undefined, { signal }).catch(() => {});
     }
   }
 
-  /**
-   * Opens a second connection, which begins with the server's whole state. The server then closes the old
-   * connection, which is read to its end before the new one takes over.
-   */
-  #renew(): void {
-    this.#renewal = connectToTrace(this.#options.server, this.#ending.signal).catch(() => {
-      this.#source.cannotRenew();
-      return null;
-    });
+  async #connect(): Promise<Stream> {
+    const own = new AbortController();
+    const signal = AbortSignal.any([own.signal, this.#ending.signal]);
+    return { ...(await connectToTrace(this.#options.server, signal)), close: () => own.abort() };
   }
 
-  #takeRenewal(): Promise<TraceConnection | null> {
-    const renewal = this.#renewal ?? Promise.resolve(null);
+  /** Opens a second connection, because each one begins with the server's whole state. */
+  async #renew(): Promise<void> {
+    const trace = this.#trace;
+    const renewal = await this.#connect().catch(() => null);
+    // If the stream has ended meanwhile, its successor has brought the state.
+    if (renewal !== null && trace === this.#trace) this.#renewal = renewal;
+    else renewal?.close();
+    if (renewal === null) this.#source.cannotRenew();
+  }
+
+  /** Reads the stream until a renewal can take over without a gap, and returns that. Null at its end. */
+  async #listen(stream: Stream, isRenewal: boolean): Promise<Stream | null> {
+    this.#ids = stream.ids;
+    this.#renewal?.close();
+    this.#renewal = null;
+    this.#trace = new ServerTrace();
+    // A renewal repeats the steps that the previous stream delivered while it was being opened.
+    const firstNewStep = isRenewal ? this.#nextStep : 0;
+    this.#beginning = { actors: new RaftMessages(), messages: [], isRenewal, firstNewStep };
+    try {
+      for await (const batch of stream.batches) {
+        for (const line of batch) this.#take(line);
+        if (this.#beginning !== null) continue;
+        this.#noticeUp();
+        const renewal = this.#takeRenewal();
+        if (renewal !== null) return renewal;
+      }
+      return null;
+    } finally {
+      stream.close();
+    }
+  }
+
+  #takeRenewal(): Stream | null {
+    const renewal = this.#renewal;
+    if (renewal === null || this.#nextStep < renewal.firstStep) return null;
     this.#renewal = null;
     return renewal;
   }
 
-  async #listen({ batches, ids }: TraceConnection, isRenewal: boolean): Promise<void> {
-    this.#ids = ids;
-    this.#trace = new ServerTrace();
-    this.#messages = new RaftMessages();
-    this.#beginning = [];
-    for await (const batch of batches) for (const line of batch) this.#take(line, isRenewal);
-  }
-
-  #take(line: TraceLine, isRenewal: boolean): void {
+  #take(line: TraceLine): void {
     if (line.kind === 'life') this.#name = line.server;
-    const messages = this.#trace.take(line).flatMap((step) => this.#messages.take(step));
-    const isSeamless = isRenewal && line.kind !== 'step' && this.#continues(line);
-    if (this.#beginning === null) for (const message of messages) this.#source.publish(message);
-    else this.#begin(isRenewal && !isSeamless ? messages : withoutGapNote(messages), isSeamless);
     if (line.kind === 'step') this.#nextStep = line.step + 1;
     if (line.kind === 'gap') this.#nextStep = line.step;
+    const beginning = this.#beginning;
+    const messages = this.#trace.take(line).flatMap((step) => (beginning?.actors ?? this.#actors).take(step));
+    if (beginning === null) return this.#publish(messages);
+    beginning.messages.push(...messages);
+    const hasState = messages.some(({ type }) => type === '@xstate.snapshot');
+    if (hasState && this.#nextStep >= beginning.firstNewStep) this.#begin(beginning);
   }
 
-  /** Publishes the held messages as soon as they contain a complete state. */
-  #begin(messages: readonly Inspection[], isSeamless: boolean): void {
-    this.#beginning?.push(...messages);
-    if (!messages.some(({ type }) => type === '@xstate.snapshot')) return;
-    this.#source.begin(this.#beginning ?? [], isSeamless);
+  /** Publishes the held messages. After a lost connection, it first stops the actors that have gone since. */
+  #begin({ actors, messages, isRenewal }: Beginning): void {
+    const present = new Set(messages.map(actorOf));
+    const stops = isRenewal ? [] : this.#actors.stop(this.#options.nowMs());
+    this.#publish(stops.filter((message) => !present.has(actorOf(message))));
+    this.#source.begin(withoutGapNote(messages), isRenewal);
+    this.#actors = actors;
     this.#beginning = null;
-    this.#noticeUp();
-  }
-
-  /** True if the previous connection has delivered every step before this line. */
-  #continues(line: TraceLine): boolean {
-    return line.kind === 'gap' && line.step === this.#nextStep;
   }
 
   #noticeUp(): void {
-    if (this.#isUp === false) this.#note({ kind: 'up', server: this.#name, text: `${this.#name} is back.` });
-    if (this.#isUp !== true) this.#options.onUp?.(this);
-    this.#isUp = true;
+    this.#silence.refresh();
+    if (this.#state === 'up' || this.#state === 'killed') return;
+    if (this.#state !== 'new')
+      this.#note({ kind: 'up', server: this.#name, text: `${this.#name} is sending its trace again.` });
+    this.#state = 'up';
+    this.#options.onUp?.(this);
   }
 
-  #noticeDown(reason: string): void {
-    if (this.#isUp === false || this.#ending.signal.aborted) return;
-    const wasDown = this.#isUp === null;
-    this.#isUp = false;
+  /** A host that has lost power, or a paused process, does not close its connections. */
+  #noticeSilence(): void {
+    if (this.#state !== 'down') this.#noticeFailure(`it has been silent for ${SILENCE_MS / 1000} s`);
+  }
+
+  /** The server is down only if it was killed, or if its port refuses connections. Else it may be running. */
+  #noticeFailure(reason: string): void {
+    const before = this.#state;
+    const cause = before === 'killed' ? 'killed' : 'refused';
+    const kind = before === 'killed' || reason === 'connection refused' ? 'down' : 'disconnected';
+    if (before === kind || this.#ending.signal.aborted) return;
+    this.#state = kind;
     this.#note({
-      kind: 'down',
+      kind,
       server: this.#name,
+      ...(kind === 'down' ? { cause } : {}),
       ...(this.#name === this.endpoint ? { isUnnamed: true } : {}),
-      ...(wasDown ? { wasDown } : {}),
+      ...(before === 'new' ? { wasDown: true } : {}),
       text: `${this.#name} is not sending its trace: ${reason}.`,
     });
   }
 
   #note(note: ClusterNote['note']): void {
-    this.#source.publish({ type: '@raftchart.note', timeMs: this.#options.nowMs(), note });
+    this.#publish(this.#actors.take({ type: '@raftchart.note', timeMs: this.#options.nowMs(), note }));
+  }
+
+  #publish(messages: readonly Inspection[]): void {
+    for (const message of messages) this.#source.publish(message);
   }
 }
 
-/**
- * A stream begins with a gap, which stands for the steps before the connection. They are no loss, unless an
- * earlier connection should have delivered them.
- */
+const actorOf = (message: Inspection) => ('sessionId' in message ? message.sessionId : null);
+
+/** A stream begins with a gap, which stands for all steps before the connection. They are no loss. */
 const withoutGapNote = (messages: readonly Inspection[]) =>
   messages.filter((message) => message.type !== '@raftchart.note' || message.note.kind !== 'dropped');

@@ -9,7 +9,7 @@ export interface BufferedMessage {
   readonly type: Inspection['type'];
   /** Empty: the message belongs to no actor. */
   readonly sessionId: string;
-  /** True for the last snapshot of an actor that has stopped. */
+  /** True for the last snapshot of an actor that has ended. */
   readonly isLast: boolean;
 }
 
@@ -49,7 +49,7 @@ export class MessageBuffer {
     this.#characters = 0;
   }
 
-  /** The registration and the last snapshot of each actor that has not stopped, in order. */
+  /** The registration and the last snapshot of each actor that has not ended, in order. */
   essentials(upTo = this.#messages.length): readonly BufferedMessage[] {
     const registrations = new Map<string, BufferedMessage>();
     const snapshots = new Map<string, BufferedMessage>();
@@ -67,22 +67,24 @@ export class MessageBuffer {
   }
 
   /**
-   * Drops the older half of the buffer, except its `essentials`. If the rest is still too large, drops its
-   * oldest messages too. Returns the number of dropped messages.
+   * Drops the older half of the buffer, except its `essentials`. If the rest is still too large, keeps only
+   * the essentials, or the newest of them. Returns the number of dropped messages.
    */
   dropOlderHalf(): number {
     const before = this.#messages.length;
     const cut = Math.ceil(before / 2);
-    const kept = [...this.essentials(cut), ...this.#messages.slice(cut)];
-    let characters = kept.reduce((sum, { text }) => sum + text.length, 0);
+    const fits = (count: number, characters: number) =>
+      count <= this.#bounds.messages / 1.5 && characters <= this.#bounds.characters / 1.5;
+    const half = [...this.essentials(cut), ...this.#messages.slice(cut)];
+    const kept = fits(half.length, charactersOf(half)) ? half : this.essentials();
+    let characters = charactersOf(kept);
     let first = 0;
-    const { messages, characters: most } = this.#bounds;
-    while (first < kept.length && (kept.length - first > messages / 1.5 || characters > most / 1.5)) {
-      characters -= kept[first]?.text.length ?? 0;
-      first += 1;
-    }
+    for (; !fits(kept.length - first, characters); first += 1) characters -= kept[first]?.text.length ?? 0;
     this.#messages = kept.slice(first);
     this.#characters = characters;
     return before - this.#messages.length;
   }
 }
+
+const charactersOf = (messages: readonly BufferedMessage[]) =>
+  messages.reduce((sum, { text }) => sum + text.length, 0);

@@ -7,6 +7,8 @@ export interface PageSocket {
   send(text: string): void;
   /** The number of bytes queued for sending. */
   readonly bufferedAmount: number;
+  /** Called when messages are dropped. */
+  onDropped?(): void;
 }
 
 interface MessageSource {
@@ -39,6 +41,7 @@ export class PageConnection {
       return this.#socket.send(text);
     this.#missed.add(source);
     this.#dropped += 1;
+    this.#socket.onDropped?.();
     if (bufferedAmount < MAX_BUFFERED_BYTES / 4) source.catchUp(this);
   }
 

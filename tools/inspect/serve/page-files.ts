@@ -50,7 +50,7 @@ function fileAt(folder: string, path: string): string | null {
   if (name?.includes('\0') !== false) return null;
   const file = normalize(join(folder, name.endsWith('/') ? `${name}index.html` : name));
   if (!file.startsWith(folder + sep)) return null;
-  return statSync(file, { throwIfNoEntry: false })?.isFile() ? file : null;
+  return existsSync(file) && statSync(file).isFile() ? file : null;
 }
 
 function decoded(path: string): string | null {

@@ -18,21 +18,46 @@ export const STATELY_PAGE = `<!doctype html>
 <head>
 <meta charset="utf-8">
 <title>raftchart in Stately's inspector</title>
-<style>html, body, iframe { width: 100%; height: 100%; margin: 0; border: 0; display: block; }</style>
+<style>
+html, body, iframe { width: 100%; height: 100%; margin: 0; border: 0; }
+body { display: flex; flex-direction: column; font-family: system-ui, sans-serif; }
+p { margin: 0; padding: 1em; }
+</style>
 </head>
 <body>
+<p id="notice" role="status"><span id="cause">Connecting to stately.ai…</span>
+<a href="/">raftchart's own inspector</a> works without the internet.</p>
 <iframe id="inspector" title="Stately's inspector" src="${STATELY_ORIGIN}/inspect"></iframe>
 <script>
-const inspector = document.getElementById('inspector');
+const [notice, cause, inspector] = ['notice', 'cause', 'inspector'].map((id) => document.getElementById(id));
+const say = (text) => {
+  cause.textContent = text;
+  notice.hidden = false;
+};
+// A page cannot see why a frame of another site has failed to load, only that it stays silent.
+inspector.onload = () =>
+  socket ?? say('No answer from stately.ai yet. If this stays, check your internet connection, and reload.');
+// Stately's inspector cannot be told to forget its actors, so the page starts anew.
+const reloadWhenBack = () =>
+  fetch('/stately', { method: 'HEAD' }).then(() => location.reload(), () => setTimeout(reloadWhenBack, 1000));
 let socket = null;
 addEventListener('message', ({ source, origin, data }) => {
   if (source !== inspector.contentWindow || origin !== '${STATELY_ORIGIN}') return;
   if (data?.type !== '@statelyai.connected') return;
   socket?.close();
   socket = new WebSocket('ws://' + location.host + '/inspect?watch=essentials');
+  say('No server or program has sent a state yet. Start a cluster with npm start.');
   socket.onmessage = ({ data }) => {
     const { raft, ...message } = JSON.parse(data);
-    if (message.type.startsWith('@xstate.')) inspector.contentWindow.postMessage(message, '${STATELY_ORIGIN}');
+    if (!message.type.startsWith('@xstate.')) return;
+    notice.hidden = true;
+    inspector.contentWindow.postMessage(message, '${STATELY_ORIGIN}');
+  };
+  socket.onclose = ({ target }) => {
+    if (target !== socket) return;
+    say('The connection to ' + location.host + ' is lost, so these states are out of date. ' +
+      'If npm run inspect has exited, restart it.');
+    setTimeout(reloadWhenBack, 1000);
   };
 });
 </script>
@@ -42,16 +67,21 @@ addEventListener('message', ({ source, origin, data }) => {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Wraps a socket so that keys and values are stripped from all messages. */
-export function withoutValues(socket: PageSocket): PageSocket {
+/**
+ * The socket of Stately's page. Unless `hasValues`, keys and values are stripped from all messages. A page
+ * that is too slow is disconnected, because it would keep showing the actors whose end it has missed.
+ */
+export function statelySocket(socket: PageSocket & { terminate(): void }, hasValues: boolean): PageSocket {
   return {
     get bufferedAmount() {
       return socket.bufferedAmount;
     },
     send: (text) => {
+      if (hasValues) return socket.send(text);
       const message = structureOf(JSON.parse(text) as Inspection);
       if (message !== null) socket.send(JSON.stringify(message));
     },
+    onDropped: () => socket.terminate(),
   };
 }
 

@@ -22,6 +22,8 @@ export interface WatchedServer {
 export interface TraceConnection {
   /** Lines in batches, as they arrive. Ends or throws with the connection. */
   readonly batches: AsyncIterable<readonly TraceLine[]>;
+  /** The number of the first step in `batches`. */
+  readonly firstStep: number;
   /** The Raft IDs of members that were added at runtime, by name. In `batches`, names replace these IDs. */
   readonly ids: ReadonlyMap<string, string>;
 }
@@ -46,7 +48,22 @@ export async function connectToTrace(server: WatchedServer, signal: AbortSignal)
       ids.set(name, id);
       return text.replaceAll(id, name);
     }, line);
-  return { batches: batchesOf(body as ReadableStream<Uint8Array>, withNames), ids };
+  return { ...(await opened(batchesOf(body as ReadableStream<Uint8Array>, withNames))), ids };
+}
+
+/** Reads ahead to the gap line with which every stream opens, because it has the number of the next step. */
+async function opened(rest: AsyncGenerator<readonly TraceLine[]>): Promise<Omit<TraceConnection, 'ids'>> {
+  const read: TraceLine[] = [];
+  async function* all() {
+    yield read;
+    yield* rest;
+  }
+  for (let next = await rest.next(); next.done !== true; next = await rest.next()) {
+    read.push(...next.value);
+    const gap = next.value.find((line) => line.kind === 'gap');
+    if (gap !== undefined) return { batches: all(), firstStep: gap.step };
+  }
+  return { batches: all(), firstStep: Number.POSITIVE_INFINITY };
 }
 
 /**

@@ -25,6 +25,8 @@ const MAX_ARRIVALS = 100;
 
 export class ActorRecord {
   actor: Actor;
+  /** `manual`: a program has registered it with `inspector.actor('name')`, without a chart. */
+  kind: 'server' | 'program' | 'manual' = 'server';
   readonly snapshots = new ValueHistory<Snapshot>();
   readonly availability = new Availability();
   readonly log = new TracedLog();

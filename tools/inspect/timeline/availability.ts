@@ -15,6 +15,8 @@ export class Availability {
    */
   #changedMs = 0;
   #lastStep = -1;
+  /** True while the server's trace does not arrive. Its state is then only the last known one. */
+  readonly isDisconnected = new ValueHistory<boolean>();
 
   at(number: number): AvailabilityState {
     return this.#states.at(number) ?? 'up';
@@ -26,6 +28,7 @@ export class Availability {
       this.#states.add(number, kind === 'down' ? 'down' : 'paused');
       this.#changedMs = timeMs;
     }
+    if (kind === 'disconnected' || kind === 'down') this.isDisconnected.add(number, kind === 'disconnected');
     // After a start, the server's next step normally marks it as up. So the note only has an effect if that
     // step arrived before it.
     const hasStarted = kind === 'up' && this.#lastStep > this.#states.lastChangeAt(number);
@@ -41,6 +44,7 @@ export class Availability {
     if (isStart && state !== 'down' && this.#lastStep >= 0 && this.#lastStep + 1 < number)
       this.#states.add(Math.max(this.#lastStep + 1, this.#states.lastChangeAt(number)), 'down');
     this.#lastStep = number;
+    this.isDisconnected.add(number, false);
     const tolerance = state === 'paused' ? MAX_CLOCK_DIFFERENCE_MS : 0;
     const isLate = state !== 'up' && !isStart && timeMs <= this.#changedMs + tolerance;
     if (!isLate) this.#states.add(number, 'up');
@@ -48,5 +52,6 @@ export class Availability {
 
   forgetBefore(number: number): void {
     this.#states.forgetBefore(number);
+    this.isDisconnected.forgetBefore(number);
   }
 }

@@ -36,7 +36,12 @@ interface Taken extends Pick<Moment, 'timeMs' | 'from'> {
   readonly lines: readonly TraceLine[];
 }
 
+type ProgramStep = Pick<SnapshotInspection, 'sessionId' | 'event' | 'createdAt' | 'known'> & {
+  readonly snapshot: unknown;
+};
+
 const noStep = { event: null, from: null, snapshot: null, message: null, facts: null };
+const names = new Intl.Collator('en', { numeric: true });
 
 export class Timeline {
   readonly #retention: Retention;
@@ -84,7 +89,7 @@ export class Timeline {
     return [...this.#known.values()]
       .map(({ actor }) => actor)
       .filter(({ since }) => since <= number)
-      .sort((one, other) => one.id.localeCompare(other.id, 'en', { numeric: true }));
+      .sort((one, other) => names.compare(one.id, other.id));
   }
 
   actor(id: string): Actor | null {
@@ -122,9 +127,14 @@ export class Timeline {
     return this.availabilityAt(id, number) === 'paused';
   }
 
+  /** True if the server's trace does not arrive, so that its state may be out of date. */
+  isDisconnectedAt(id: string, number: number): boolean {
+    return this.#known.get(id)?.availability.isDisconnected.at(number) ?? false;
+  }
+
   /** False for other XState programs, which have no log and never go down. */
   isServer(id: string): boolean {
-    return this.#known.get(id)?.logs.at(this.last) !== undefined || !this.isRunningAt(id, this.last);
+    return this.#known.get(id)?.kind === 'server';
   }
 
   /** The last entry of the server's log at that moment. The earlier entries are linked from it. */
@@ -159,9 +169,13 @@ export class Timeline {
     // A live Raft server's steps arrive embedded in XState inspection messages.
     if (message.raft != null) return this.#takeTraced(message.raft);
     if (message.raft === null) return;
+    const known = this.#recordOf(message.sessionId);
+    if (known.kind === 'server') known.kind = 'program';
     if (message.type === '@xstate.actor') return this.#begin(message);
-    if (message.type === '@xstate.event') return this.#recordOf(message.sessionId).await(message);
-    this.#settle(message);
+    if (message.type === '@xstate.snapshot') return this.#settle(message);
+    known.await(message);
+    // No snapshot need follow the event of a manual actor.
+    if (known.kind === 'manual') this.#settle({ ...message, snapshot: known.snapshots.newest });
   }
 
   #takeTraced({ server, timeMs, lines, view }: TracedStep): void {
@@ -181,7 +195,8 @@ export class Timeline {
     this.#addStep(known, { timeMs, event, from, snapshot, lines: [] }, step);
   }
 
-  #begin({ sessionId, name, definition, parentId, snapshot }: ActorInspection): void {
+  #begin(message: ActorInspection): void {
+    const { sessionId, name, definition, parentId, snapshot } = message;
     const known = this.#recordOf(sessionId);
     known.actor = {
       ...known.actor,
@@ -190,6 +205,9 @@ export class Timeline {
       parent: parentId === sessionId ? null : (parentId ?? null),
     };
     if (snapshot?.value !== undefined) known.snapshots.add(Math.max(0, this.last), snapshotOf(snapshot));
+    if (definition !== undefined) return;
+    known.kind = 'manual';
+    this.#settle({ ...message, event: { type: 'xstate.init' } });
   }
 
   #recordOf(id: string): ActorRecord {
@@ -202,7 +220,7 @@ export class Timeline {
     return fresh;
   }
 
-  #settle({ sessionId, event, createdAt, snapshot, known: details }: SnapshotInspection): void {
+  #settle({ sessionId, event, createdAt, snapshot, known: details }: ProgramStep): void {
     const known = this.#recordOf(sessionId);
     const pending = known.takeArrival(event);
     const taken = {
@@ -215,7 +233,7 @@ export class Timeline {
     };
     this.#addStep(known, taken, null);
     for (const { to, event: sent } of details?.sent ?? [])
-      this.flights.sent({ from: sessionId, to, message: sentMessage(sent), moment: this.last });
+      this.flights.sent({ from: sessionId, to, message: sentEvent(sent), moment: this.last });
   }
 
   /** `step` is null for the state after a gap in the trace, and for actors that are not Raft servers. */
@@ -241,7 +259,7 @@ export class Timeline {
     if (from === null) return null;
     const moment = this.last + 1;
     if (step?.arrived != null) return this.flights.arrived({ from, to, message: step.arrived, moment });
-    return this.flights.passed({ from, to, message: sentMessage(event as TracedMessage), moment });
+    return this.flights.passed({ from, to, message: sentEvent(event), moment });
   }
 
   #takeNote({ timeMs, note }: ClusterNote): void {
@@ -274,10 +292,10 @@ export class Timeline {
     this.#partitions.forgetBefore(this.#forgotten);
     this.flights.forgetBefore(this.#forgotten);
     while ((this.violations[0] ?? Infinity) < this.#forgotten) this.violations.shift();
-    // Forgets stopped actors, because a program may spawn any number of them.
+    // Forgets actors that have ended, because a program may spawn any number of them.
     for (const [id, { snapshots }] of this.#known)
       if (
-        snapshots.at(this.last)?.status === 'stopped' &&
+        (snapshots.newest?.status ?? 'active') !== 'active' &&
         snapshots.lastChangeAt(this.last) < this.#forgotten
       )
         this.#known.delete(id);
@@ -287,6 +305,12 @@ export class Timeline {
 function snapshotOf(given: unknown): Snapshot {
   const { value = '', context = null, status = 'active' } = given as Partial<Snapshot>;
   return { value, context, status, view: null, lines: [] };
+}
+
+/** Keeps only the scalar fields of a program's event, so that none is taken for Raft's log entries. */
+function sentEvent(event: { readonly type: string }) {
+  const scalars = Object.entries(event).filter(([, value]) => typeof value !== 'object');
+  return sentMessage(Object.fromEntries(scalars) as TracedMessage);
 }
 
 /** Extracts the message type from a text such as 'RequestVoteRequest term 1, …'. */

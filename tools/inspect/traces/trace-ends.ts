@@ -66,6 +66,11 @@ export function silentEnd(reader: TraceReader, lastMs: number): ClusterNote | nu
   return {
     type: '@raftchart.note',
     timeMs,
-    note: { kind: 'down', server, text: `${server} has no more steps in ${reader.name}.` },
+    note: {
+      kind: 'down',
+      server,
+      cause: 'traceEnds',
+      text: `${server} has no more steps in ${reader.name}.`,
+    },
   };
 }

@@ -69,6 +69,8 @@ export function roleWords(server: ServerNow): string {
   const { role, state, isPaused, isKnown } = server;
   if (!isKnown) return 'not started yet';
   if (state === '') return 'no data yet';
+  if (!isPaused && timeline.value.isDisconnectedAt(server.id, shownMoment.value))
+    return `last known: ${state}`;
   const membership = membershipOf(server);
   const name = role === 'preCandidate' ? 'pre-candidate' : state;
   const isLearner = membership === 'learner' && role === 'follower';

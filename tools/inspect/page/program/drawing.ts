@@ -16,14 +16,27 @@ export const transitionsIn = ({ transitions, children }: StateOutline): readonly
   ...children.flatMap(transitionsIn),
 ];
 
+const pathsIn = ({ path, children }: StateOutline): readonly string[] => [path, ...children.flatMap(pathsIn)];
+
 /** The ID of a state's box. The root state has an empty path, so it gets a fixed ID. */
 const idOf = (path: string) => path || 'the machine';
 
 const pictures = new WeakMap<StateOutline, () => string | null>();
 
-/** Null while the layout is being computed. */
+/** The layout blocks the page, and its time grows faster than the chart. */
+const MAX_ELEMENTS = 500;
+
+/** An SVG, or a sentence that says why there is none. Null while the layout is being computed. */
 export function pictureOf(machine: StateOutline): string | null {
-  const draw = async () => drawSvg(await layOut(drawingOf(machine), true), false);
+  const draw = async () => {
+    const targets = transitionsIn(machine).flatMap((transition) => ['', ...transition.targets.slice(1)]);
+    if (pathsIn(machine).length + targets.length > MAX_ELEMENTS)
+      return `This chart is not drawn, because it has more than ${MAX_ELEMENTS} states and transitions.`;
+    const laidOut = await layOut(drawingOf(machine), true).catch(() => null);
+    return laidOut === null
+      ? 'This chart is not drawn, because its layout has failed.'
+      : drawSvg(laidOut, false);
+  };
   const picture = pictures.get(machine) ?? lazy(draw);
   pictures.set(machine, picture);
   return picture();
@@ -31,6 +44,7 @@ export function pictureOf(machine: StateOutline): string | null {
 
 function drawingOf(machine: StateOutline): Drawing {
   const all = transitionsIn(machine);
+  const paths = new Set(pathsIn(machine));
   const arrows: Arrow[] = [];
   const boxOf = (state: StateOutline): Box => {
     const { path, name, kind, entry, exit, invoked, transitions, isInitial } = state;
@@ -39,7 +53,8 @@ function drawingOf(machine: StateOutline): Drawing {
     const own = transitions.flatMap((transition): readonly BoxLine[] => {
       const [mark, branches] = [markOf(transition), [all.indexOf(transition)]];
       const text = labelOf(transition);
-      for (const target of transition.targets)
+      // A chart that was cut off lacks some targets.
+      for (const target of transition.targets.filter((each) => paths.has(each)))
         arrows.push({ from: idOf(path), to: idOf(target), lines: [{ mark, text, branches }] });
       // Targetless transitions are listed inside the box.
       if (transition.targets.length > 0) return [];

@@ -2,6 +2,8 @@
 
 import './program-view.css';
 import { computed } from '@preact/signals';
+import { getOrInsert } from '../../../lib/cache.ts';
+import { isCutOff } from '../../protocol/machine-outline.ts';
 import { payloadText } from '../../run/words/other-programs.ts';
 import type { Actor } from '../../timeline/actor-record.ts';
 import type { StateValue } from '../../timeline/moment.ts';
@@ -25,11 +27,16 @@ const shownActor = computed(
 
 const snapshotOf = (id: string) => timeline.value.snapshotAt(id, shownMoment.value);
 const hasStates = (id: string) => machineOf(timeline.value, id) !== null;
+const isIncomplete = (id: string) => isCutOff(timeline.value.actor(id)?.definition ?? '');
+
+const INCOMPLETE =
+  'The deepest parts of this chart were not sent. ' +
+  'Raise serializationDepthLimit in the options of createWebSocketInspector.';
 
 export function ProgramView() {
   const now = shownMoment.value;
-  const actors = withChildren(rootActors.value).filter(
-    (one) => !hasFinished(one) || one.id === shownActor.value,
+  const actors = withChildren(
+    rootActors.value.filter((one) => !hasFinished(one) || one.id === shownActor.value),
   );
   const machines = actors.map(({ id }) => id).filter(hasStates);
   const charts =
@@ -45,6 +52,7 @@ export function ProgramView() {
         {charts.map((id) => (
           <div key={id}>
             <h2>Chart of {id}</h2>
+            {isIncomplete(id) && <p class="hint-text">{INCOMPLETE}</p>}
             <ActorChart id={id} />
           </div>
         ))}
@@ -61,10 +69,14 @@ export function ProgramView() {
 }
 
 /** Parents come before the actors that they have started. */
-function withChildren(all: readonly Actor[], parent: string | null = null): readonly Actor[] {
+function withChildren(all: readonly Actor[]): readonly Actor[] {
   const ids = new Set<string | null>(all.map(({ id }) => id));
-  const children = all.filter((actor) => (ids.has(actor.parent) ? actor.parent : null) === parent);
-  return children.flatMap((actor) => [actor, ...withChildren(all, actor.id)]);
+  const children = new Map<string | null, Actor[]>();
+  for (const actor of all)
+    getOrInsert(children, ids.has(actor.parent) ? actor.parent : null, () => []).push(actor);
+  const below = (parent: string | null): readonly Actor[] =>
+    (children.get(parent) ?? []).flatMap((actor) => [actor, ...below(actor.id)]);
+  return below(null);
 }
 
 /** Root actors and failed actors stay listed. */
@@ -103,7 +115,7 @@ export function ShownChart({ id }: { readonly id: string }) {
   return <ActorChart id={hasStates(id) ? id : (timeline.value.actor(id)?.parent ?? id)} />;
 }
 
-const NO_STATES = 'It is a promise, a callback or another function without states.';
+const NO_STATES = 'The program has sent no chart for it. Promises and callbacks have none.';
 
 /** The chart of one actor. The transitions are those of its last step. */
 function ActorChart({ id }: { readonly id: string }) {
@@ -130,9 +142,10 @@ const outcomes = {
 
 /** Which transition a step took, and which ones it did not. */
 export function ProgramGuards({ moment }: { readonly moment: number }) {
+  const { actor, event } = timeline.value.moment(moment) ?? {};
+  if (isIncomplete(actor ?? '')) return <p class="hint-text">{INCOMPLETE}</p>;
   const candidates = candidatesAt(timeline.value, moment);
   if (candidates.length === 0) return <p class="hint-text">{withoutTransition(moment)}</p>;
-  const { actor, event } = timeline.value.moment(moment) ?? {};
   const context = timeline.value.snapshotAt(actor ?? '', moment - 1)?.context;
   return (
     <>

@@ -14,6 +14,8 @@ const weights: Readonly<Record<Note['kind'], Weight>> = {
   pause: 'headline',
   resume: 'headline',
   story: 'step',
+  disconnected: 'step',
+  rejected: 'step',
   dropped: 'step',
   // Routine, because the server's first step after this note already gets the headline.
   up: 'routine',
@@ -24,18 +26,25 @@ const weights: Readonly<Record<Note['kind'], Weight>> = {
 /** `servers` are those that the run has at that moment. */
 export function noteWords(note: Note, servers: readonly string[]): Words {
   if (note.kind === 'partition') return [partitionText(note, servers), weights.partition];
-  if ('isUnnamed' in note) return [note.text.replace(/\.$/, ''), 'step'];
+  if ('isUnnamed' in note || note.kind === 'disconnected' || note.kind === 'rejected')
+    return [note.text.replace(/\.$/, ''), 'step'];
   return [textOf(note), weights[note.kind]];
 }
+
+const downWords = {
+  killed: 'is killed',
+  stopped: 'is stopped',
+  traceEnds: 'has no more steps',
+  refused: 'refuses connections',
+} as const;
 
 function textOf(note: Note): string {
   switch (note.kind) {
     case 'down':
       if (note.wasDown) return `${note.server} was already unreachable`;
-      if (note.text.includes('no more steps')) return `${note.server} has no more steps`;
-      return `${note.server} is ${note.text.includes('stopped') ? 'stopped' : 'killed'}`;
+      return `${note.server} ${downWords[note.cause ?? 'killed']}`;
     case 'up':
-      return `${note.server} is started`;
+      return note.text.replace(/\.$/, '');
     case 'pause':
       return `${note.server} is paused`;
     case 'resume':

@@ -11,6 +11,7 @@ export function programWords({ actor, event, from }: Moment): Words {
   const type = event?.type ?? 'xstate.init';
   if (type === 'xstate.init') return [`${actor} starts`, 'step'];
   if (type === 'xstate.stop') return [`${actor} stops`, 'step'];
+  if (type === '') return [`${actor} reports its state`, 'step'];
   const [, delay] = /^xstate\.after\.([^.]+)/.exec(type) ?? [];
   if (delay !== undefined)
     return [

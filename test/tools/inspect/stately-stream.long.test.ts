@@ -1,0 +1,3 @@
+/** Runs more seeds. */
+
+import './stately-stream.system.test.ts';

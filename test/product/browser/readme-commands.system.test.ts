@@ -38,10 +38,10 @@ async function newPage(errors: string[]): Promise<Page> {
   return page;
 }
 
-/** Searches the whole run, and returns the number of events as the page words it. */
-async function found(page: Page, text: string): Promise<string | null> {
+/** Searches the whole run, and returns the events that the page lists. */
+async function found(page: Page, text: string): Promise<string> {
   await page.fill('#search', text);
-  return page.locator('.search output').textContent();
+  return (await page.locator('.results li span').allTextContents()).join('; ');
 }
 
 const FAULTS = ['killed', 'stopped', 'refuses connections', 'unreachable', 'its trace', 'missing', 'cut off'];
@@ -86,18 +86,18 @@ it('no page reports a fault until there is one, and then each reports what it kn
     await eventually(() => page.locator('.verdict h2').textContent()).toContain('The cluster is healthy');
     expect(await page.locator('main').innerText()).not.toMatch(NO_FAULT);
     await page.keyboard.press('2');
-    expect(await found(page, 'k=1')).not.toBe('none found');
-    for (const fault of FAULTS) expect([fault, await found(page, fault)]).toEqual([fault, 'none found']);
+    expect(await found(page, 'k=1')).toContain('k=1');
+    for (const fault of FAULTS) expect(await found(page, fault), page.url()).toBe('');
   }
   expect(await stately.getByRole('status').count()).toBe(0);
 
   const [leader] = leaders();
   await fetch(`${address}/commands`, { method: 'POST', body: `crash ${leader}` });
 
-  await eventually(() => found(own, `${leader} is killed`)).toBe('1 found');
+  await eventually(() => found(own, 'killed')).toBe(`${leader} is killed`);
   for (const page of others) {
-    await eventually(() => found(page, `${leader} refuses connections`)).toBe('1 found');
-    expect(await found(page, 'killed')).toBe('none found');
+    await eventually(() => found(page, 'refuses connections')).toBe(`${leader} refuses connections`);
+    expect(await found(page, 'killed')).toBe('');
   }
   await eventually(() => leaders().join()).toMatch(new RegExp(`^(?!${leader})n\\d$`));
   expect(model.running.join()).not.toMatch(new RegExp(`(^|,)${leader}`));

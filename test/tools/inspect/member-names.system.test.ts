@@ -2,6 +2,8 @@
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished } from 'vitest';
 import { requestFault } from '../../../tools/inspect/controls/server-requests.ts';
 import { connectToTrace } from '../../../tools/inspect/serve/trace-connection.ts';
@@ -32,4 +34,21 @@ it('reads names, and sends ids', async () => {
 
   expect(lines).toEqual([life, { ...step, orders: [['send', 'n4']] }]);
   expect(requests).toEqual([{ order: 'transfer', to: ID }]);
+});
+
+it('keeps the stream open if garbage is collected while it waits for the names', async () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const server = createServer(({ url }, response) => {
+    if (url?.startsWith('/trace')) return void response.write('{"kind":"gap","step":5}\n');
+    collect();
+    setImmediate(() => response.end('{}'));
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close().closeAllConnections());
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  const { firstStep } = await connectToTrace({ endpoint }, new AbortController().signal);
+
+  expect(firstStep).toBe(5);
 });

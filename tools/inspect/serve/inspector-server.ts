@@ -67,9 +67,7 @@ const COMMANDS_META = '<meta name="commands" content="commands" />';
 const EDITS_META = '<meta name="edits" content="edits" />';
 /** Each program has its own buffer in the hub. */
 const MAX_PROGRAMS = 32;
-const TOO_MANY_PROGRAMS =
-  `A program was disconnected: the limit is ${MAX_PROGRAMS} at once. ` +
-  'Let your actors share one inspector.';
+const TOO_MANY_PROGRAMS = `A program was disconnected: the limit is ${MAX_PROGRAMS} at once. End another one.`;
 /** A close code of WebSockets. */
 const TRY_AGAIN_LATER = 1013;
 

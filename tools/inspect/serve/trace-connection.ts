@@ -32,7 +32,7 @@ export interface TraceConnection {
 export async function connectToTrace(server: WatchedServer, signal: AbortSignal): Promise<TraceConnection> {
   const { endpoint, client = new ClusterClient() } = server;
   // This request goes first because it authenticates, which may exceed the timeout for the member list.
-  const { body } = await client
+  const response = await client
     .request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal })
     .catch((cause: unknown) => {
       const isOtherServer = cause instanceof ServerRefusalError && cause.message.startsWith('status ');
@@ -48,7 +48,8 @@ export async function connectToTrace(server: WatchedServer, signal: AbortSignal)
       ids.set(name, id);
       return text.replaceAll(id, name);
     }, line);
-  return { ...(await opened(batchesOf(body as ReadableStream<Uint8Array>, withNames))), ids };
+  // The response is kept until here, because `fetch` cancels an unread body when its response is collected.
+  return { ...(await opened(batchesOf(response.body as ReadableStream<Uint8Array>, withNames))), ids };
 }
 
 /** Reads ahead to the gap line with which every stream opens, because it has the number of the next step. */

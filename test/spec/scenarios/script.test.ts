@@ -23,7 +23,7 @@ describe('the scenario language', () => {
     ['the limit is 65536', `cluster n1\npropose n1 "${'x'.repeat(20_000_000)}"`],
     ['with at most 25 servers', clusterOf(3000)],
     ['has at most 25 servers', `${clusterOf(25)}\nadd n25`],
-    ['nested more than 100 levels deep', `cluster n1\nevent n1 PeerGone ${'['.repeat(1000)}`],
+    ['Usage: event', `cluster n1\nevent n1 PeerGone ${'['.repeat(30_000)}${']'.repeat(30_000)}`],
     ['Usage: given', `cluster n1\ngiven n1 term 1 log ${'1'.repeat(100)}x`],
   ])('a script that is too large is refused at once: %s', (reason, script) => {
     expect(() => play(script, 'a.scenario.txt')).toThrow(reason);

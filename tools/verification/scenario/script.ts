@@ -2,7 +2,6 @@
 
 import { delays } from '../../../generated/delays.ts';
 import { chartEvents } from '../../../generated/event-fields.ts';
-import { isNestedTooDeep, NESTED_TOO_DEEP } from '../../../runtime/base/json-depth.ts';
 import { visibleText } from '../../../runtime/base/visible-text.ts';
 import type { MemberChange, ServerEvent } from '../../../spec/events.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
@@ -196,8 +195,7 @@ const readers: Readonly<Record<string, Reader>> = {
   event: ([server, type = '', ...fields]) => {
     const types: readonly string[] = chartEvents.server;
     if (!isName(server) || !types.includes(type)) return `event n1 ${types.join('|')} [{"field": 1}]`;
-    const json = fields.join(' ') || '{}';
-    const event = isNestedTooDeep(json) ? `{…}, but not ${NESTED_TOO_DEEP}` : readEvent(type, json);
+    const event = readEvent(type, fields.join(' ') || '{}');
     return typeof event === 'string' ? `event ${server} ${type} ${event}` : { verb: 'event', server, event };
   },
   transfer: ([server, target = null, ...more]) => {

@@ -6,7 +6,7 @@ import { repository } from '../build/repository.ts';
 
 /** Modules that only tours and explanations need, which are loaded lazily. */
 const LOADED_LATER =
-  'played-tour|situation|(live-)?suggestion|' +
+  'played-tour|situation|(live-)?suggestion|store/(operation|byte-reader)|' +
   '(event|state)-fields|node/|tour|guide|task|script-lines|machines|messages/|.*branches|rules/well-formed|state.ts|.*svg|.*raw';
 
 /** The modules of page/ that the first render needs. */
@@ -24,12 +24,16 @@ const groups = [
   },
   {
     name: 'page',
-    test: new RegExp(`preact|inspect/(timeline/(?!time-scale|moment)|page/(${FIRST_PAGE_MODULES}))`),
+    test: new RegExp(
+      `preact|inspect/(timeline/(?!time-scale|moment|last-step|repeated)|page/(${FIRST_PAGE_MODULES}))`,
+    ),
   },
 ];
 
 /** An element of a guarantee's list of lemmas, as the formatter indents it. */
 const LEMMA = /^ {4}\{\n(?: {6}.*\n)+ {4}\},\n/gm;
+/** The explanation of a guarantee or a lemma. The inspector shows only their names. */
+const MEANING = /^ +meaning:[\s\S]*?['"`],\n/gm;
 
 /**
  * The playground runs only a lemma's `check`. Leaving out the rest of the proof, which only `verify` needs,
@@ -40,7 +44,8 @@ const onlyStateChecks: Plugin = {
   enforce: 'pre',
   transform: {
     filter: { id: /\/spec\/lemmas\/[\w-]+\.ts$/ },
-    handler: (code) => code.replace(LEMMA, (lemma) => (/^ {6}check:/m.test(lemma) ? lemma : '')),
+    handler: (code) =>
+      code.replace(LEMMA, (lemma) => (/^ {6}check:/m.test(lemma) ? lemma : '')).replace(MEANING, ''),
   },
 };
 
@@ -52,6 +57,20 @@ const noOptionChecks: Plugin = {
     filter: { id: /\/runtime\/base\/option-checks\.ts$/ },
     handler: (code) =>
       `${code.replace('export function validateOptions', 'function checkOptions')}export function validateOptions() {}`,
+  },
+};
+
+/**
+ * The first download needs only `isBytes` of the message checks. A module is bundled with its imports, and
+ * with all exports that any chunk uses, so that function comes from a copy without imports.
+ */
+const separateIsBytes: Plugin = {
+  name: 'separate-is-bytes',
+  enforce: 'pre',
+  transform: {
+    filter: { id: /\/value-kinds\.ts$|\/field-checks\.ts\?copy$/ },
+    handler: (code, id) =>
+      id.endsWith('?copy') ? code.replace(/^import .*/gm, '') : code.replace('field-checks.ts', '$&?copy'),
   },
 };
 
@@ -80,7 +99,7 @@ export async function buildPage(outDir: string): Promise<void> {
     base: './',
     logLevel: 'warn',
     mode: 'production',
-    plugins: [onlyStateChecks, noOptionChecks, noNodeModules],
+    plugins: [onlyStateChecks, noOptionChecks, separateIsBytes, noNodeModules],
     // The trace worker imports the reader for each format on demand.
     worker: { format: 'es' },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },

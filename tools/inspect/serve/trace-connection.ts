@@ -23,6 +23,8 @@ export interface WatchedServer {
 export interface TraceConnection {
   /** Lines in batches, as they arrive. Ends or throws with the connection. */
   readonly batches: AsyncIterable<readonly TraceLine[]>;
+  /** The number of the first step in `batches`. */
+  readonly firstStep: number;
   /** The Raft IDs of members that were added at runtime, by name. In `batches`, names replace these IDs. */
   readonly ids: ReadonlyMap<string, string>;
 }
@@ -31,7 +33,7 @@ export interface TraceConnection {
 export async function connectToTrace(server: WatchedServer, signal: AbortSignal): Promise<TraceConnection> {
   const { endpoint, client = new ClusterClient() } = server;
   // This request goes first because it authenticates, which may exceed the timeout for the member list.
-  const { body } = await client
+  const response = await client
     .request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal })
     .catch((cause: unknown) => {
       const isOtherServer = cause instanceof ServerRefusalError && cause.message.startsWith('status ');
@@ -47,7 +49,23 @@ export async function connectToTrace(server: WatchedServer, signal: AbortSignal)
       ids.set(name, id);
       return text.replaceAll(id, name);
     }, line);
-  return { batches: batchesOf(body as ReadableStream<Uint8Array>, withNames), ids };
+  // The response is kept until here, because `fetch` cancels an unread body when its response is collected.
+  return { ...(await opened(batchesOf(response.body as ReadableStream<Uint8Array>, withNames))), ids };
+}
+
+/** Reads ahead to the gap line with which every stream opens, because it has the number of the next step. */
+async function opened(rest: AsyncGenerator<readonly TraceLine[]>): Promise<Omit<TraceConnection, 'ids'>> {
+  const read: TraceLine[] = [];
+  async function* all() {
+    yield read;
+    yield* rest;
+  }
+  for (let next = await rest.next(); next.done !== true; next = await rest.next()) {
+    read.push(...next.value);
+    const gap = next.value.find((line) => line.kind === 'gap');
+    if (gap !== undefined) return { batches: all(), firstStep: gap.step };
+  }
+  return { batches: all(), firstStep: Number.POSITIVE_INFINITY };
 }
 
 /**

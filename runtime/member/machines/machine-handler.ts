@@ -2,6 +2,7 @@
 
 import { type ArgumentIssue, CommandRefusedError, type RefusalDetails } from '../../base/errors.ts';
 import { formatThrown } from '../../base/format-value.ts';
+import { throwUnlessPlain } from '../../base/json-values.ts';
 import { isError } from '../../base/value-kinds.ts';
 import { visibleLines } from '../../base/visible-text.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
@@ -102,7 +103,12 @@ export function validArgument(handler: Handler, argument: Uint8Array): Uint8Arra
   };
   try {
     const value = decodePlain(argument);
-    const validation = schema?.['~standard'].validate(value) ?? { value };
+    if (schema === undefined) {
+      // A client's JSON may be too deep, or have a number that overflows.
+      throwUnlessPlain(value, 'The argument');
+      return argument;
+    }
+    const validation = schema['~standard'].validate(value);
     return isPromise(validation) ? validation.then(encodeOutput).catch(refuse) : encodeOutput(validation);
   } catch (cause) {
     return refuse(cause);

@@ -2,12 +2,13 @@
 
 import { lenientJson } from '../../base/json-values.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
+import { compareBytes } from '../../store/byte-string.ts';
 import { bytesOfText, textOfBytes } from '../store-keys.ts';
 
 /** Compares two encoded values. Undefined stands for a key that does not exist. */
 export function isSame(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
-  return one.length === other.length && one.every((byte, position) => byte === other[position]);
+  return one.length === other.length && compareBytes(one, other) === 0;
 }
 
 /**

@@ -40,7 +40,8 @@ export async function reportMachines(rounds: number, settings: BenchSettings): P
 
 /** Each workload says how many of the systems run it. */
 function workloadsOf(scale: number): [string, CallLoad, (hasOther: boolean) => number][] {
-  const counter = { calls: 30_000 * scale, callers: 64, keys: 1, iterations: 0 };
+  const counter = { name: 'advance', calls: 30_000 * scale, callers: 64, keys: 1, iterations: 0 } as const;
+  const large = { ...counter, calls: 1000 * scale, callers: 16, keys: 16 };
   const calls = 200_000 * scale;
   const [all, withoutRedis] = [() => 3, (hasOther: boolean) => 1 + Number(hasOther)];
   return [
@@ -54,6 +55,13 @@ function workloadsOf(scale: number): [string, CallLoad, (hasOther: boolean) => n
     ['one caller', { ...counter, calls: 2000 * scale, callers: 1 }, all],
     [`${calls} calls, 256 in flight`, { ...counter, calls, callers: 256 }, withoutRedis],
     [`${calls} calls at once`, { ...counter, calls, callers: calls }, withoutRedis],
+    ['a command stores 18 kB', { ...large, name: 'store' }, withoutRedis],
+    ['a query returns 18 kB', { ...large, name: 'load' }, withoutRedis],
+    [
+      'a command rewrites 2,000 keys',
+      { ...counter, name: 'rewrite', calls: 20 * scale, callers: 1, keys: 2000 },
+      withoutRedis,
+    ],
   ];
 }
 

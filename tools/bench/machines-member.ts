@@ -7,7 +7,7 @@ import { openMachine } from '../../runtime/member/machines/open-machine.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import { openNode } from '../../runtime/node/open/open-node.ts';
 import { serve, workerOptions } from '../verification/torture/worker-side.ts';
-import { type CallLoad, makeCalls, measured } from './measured-machine.ts';
+import { type CallLoad, documentOf, makeCalls, measured } from './measured-machine.ts';
 import type { MemberOptions } from './with-servers.ts';
 
 const options = workerOptions<MemberOptions | { readonly endpoints: readonly string[] }>();
@@ -15,11 +15,22 @@ const node =
   'endpoints' in options
     ? connect(options)
     : await openNode({ ...options, clusterToken: 'bench', machines: [measured] });
-const { advance } = openMachine(node, measured).commands;
+const { commands, queries } = openMachine(node, measured);
+const { advance } = commands;
+const document = documentOf(300);
 
-const calls = {
-  cpuUsage: () => process.cpuUsage(),
-  run: (load: CallLoad) => makeCalls(load, (key) => advance({ key, iterations: load.iterations })),
-};
+async function run(load: CallLoad): Promise<void> {
+  const store = (key: string) => commands.store({ key, document });
+  if (load.name === 'load') await makeCalls({ ...load, calls: load.keys }, store);
+  const functions = {
+    advance: (key: string) => advance({ key, iterations: load.iterations }),
+    store,
+    load: (key: string) => queries.load(key),
+    rewrite: () => commands.rewrite(load.keys),
+  };
+  await makeCalls(load, functions[load.name]);
+}
+
+const calls = { cpuUsage: () => process.cpuUsage(), run };
 export type MachinesCalls = typeof calls;
 serve(calls);

@@ -5,6 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
 import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import type { StateMap } from '../../../../runtime/member/machines/state-draft.ts';
+import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { type TestCluster, testCluster } from '../../../../runtime/node/testing/test-cluster.ts';
 
 type Pay = (state: { readonly paid: StateMap<number | string> }, cents: number) => number | string;
@@ -101,4 +102,26 @@ it('a leader that lacks a command rejects it, and one that has it needs no other
 
   expect(await payThere()).toBe(100);
   expect(await balances(cluster)).toEqual([100, 100, 100]);
+});
+
+it('a member that lacks a query tells a deploy from a misspelled name', async () => {
+  const { cluster } = await start(bankWith({}));
+  const newer = defineMachine({
+    name: 'bank',
+    state: { paid: map() },
+    commands: {},
+    queries: { answer: () => 42 },
+  });
+  const upgraded = await cluster.restart('n1', { machines: [newer] });
+  // This is committed after the announcement, and the reads wait until each member has applied both.
+  await openMap(upgraded, 'any').set('key', 1);
+  await balances(cluster);
+
+  const queries = Object(openMachine(cluster.node('n2'), 'bank').queries);
+
+  await expect(queries.answer()).rejects.toMatchObject({
+    name: 'UnsupportedVersionError',
+    message: expect.stringContaining('restart the member n2, n3 with that query'),
+  });
+  await expect(queries.anwser()).rejects.toMatchObject({ name: 'CommandRefusedError', kind: 'invalid' });
 });

@@ -90,7 +90,7 @@ const chartOf = (machine: { readonly config: unknown }) =>
 
 /** 'taken open RESERVE isOrdered' */
 const candidates = (machine: StateOutline, before: StateValue, type: string, after: StateValue) =>
-  candidatesIn(machine, { before, event: type, after, taken: null }).map(candidateText);
+  candidatesIn(machine, { before, event: type, after, hasNewContext: false, taken: null }).map(candidateText);
 
 const candidateText = ({ state, transition, outcome }: ProgramCandidate) =>
   [outcome, state, transition.on, transition.guard].join(' ').trim();
@@ -99,7 +99,9 @@ describe('the transition that a program took', () => {
   test('is concluded from the state that followed, with the guards that refused', () => {
     const warehouse = chartOf(shop.implementations.actors.warehouse as never);
 
-    expect(candidates(warehouse, 'open', 'RESERVE', 'open')).toEqual([
+    const step = { before: 'open', event: 'RESERVE', after: 'open', hasNewContext: true, taken: null };
+
+    expect(candidatesIn(warehouse, step).map(candidateText)).toEqual([
       'taken open RESERVE isInStock',
       'notReached open RESERVE isOrdered',
     ]);
@@ -109,10 +111,25 @@ describe('the transition that a program took', () => {
     ]);
   });
 
+  test('is unknown if it changes neither the state nor the context', () => {
+    const warehouse = chartOf(shop.implementations.actors.warehouse as never);
+
+    expect(candidates(warehouse, 'open', 'RESERVE', 'open')).toEqual([
+      'unknown open RESERVE isInStock',
+      'unknown open RESERVE isOrdered',
+    ]);
+  });
+
   test('is not concluded if the trace says it', () => {
     const warehouse = chartOf(shop.implementations.actors.warehouse as never);
 
-    const step = { before: 'open', event: 'RESERVE', after: 'open', taken: ['open RESERVE 1'] };
+    const step = {
+      before: 'open',
+      event: 'RESERVE',
+      after: 'open',
+      hasNewContext: false,
+      taken: ['open RESERVE 1'],
+    };
 
     expect(candidatesIn(warehouse, step).map(candidateText)).toEqual([
       'refused open RESERVE isInStock',

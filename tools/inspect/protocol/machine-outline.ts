@@ -31,6 +31,8 @@ export interface TransitionOutline {
   readonly target: string;
   /** The paths of the targets. Empty for a targetless transition. */
   readonly targets: readonly string[];
+  /** True if it exits its own state even for a target inside it. */
+  readonly reenter: boolean;
   readonly actions: string;
   readonly description: string;
 }
@@ -43,7 +45,12 @@ export function outlineOf(definition: string): StateOutline | null {
     const config: unknown = JSON.parse(definition);
     if (!isJson(config)) return null;
     const name = String(config.id ?? 'machine');
-    return stateOf(config, { path: '', name, isInitial: false, ids: idsIn(config, '', name) });
+    return stateOf(config, {
+      path: '',
+      name,
+      isInitial: false,
+      ids: idsIn(config, '', String(config.id ?? '(machine)')),
+    });
   } catch {
     return null;
   }
@@ -59,11 +66,10 @@ interface Position {
   readonly ids: Ids;
 }
 
-function idsIn(config: Json, path: string, id: string): Ids {
-  const inner = statesOf(config).flatMap(([key, state]) => [
-    ...idsIn(state, joined(path, key), textOf(state.id) || `${id}.${key}`),
-  ]);
-  return new Map([[id, path], ...inner]);
+/** XState derives the id of a state without one from the id of the machine, not from that of its parent. */
+function idsIn(config: Json, path: string, machineId: string): Ids {
+  const inner = statesOf(config).flatMap(([key, state]) => [...idsIn(state, joined(path, key), machineId)]);
+  return new Map([[path === '' ? machineId : textOf(config.id) || `${machineId}.${path}`, path], ...inner]);
 }
 
 const joined = (path: string, key: string) => (path === '' ? key : `${path}.${key}`);
@@ -138,7 +144,7 @@ const namedLists = (given: unknown) => (isJson(given) ? Object.entries(given) : 
 
 function transitionOf(
   trigger: Pick<TransitionOutline, 'on' | 'event'>,
-  { target, guard, actions, description }: Json,
+  { target, guard, actions, description, reenter }: Json,
   path: string,
   ids: Ids,
 ): TransitionOutline {
@@ -148,6 +154,7 @@ function transitionOf(
     guard: guardText(guard),
     target: targets.join(', '),
     targets: targets.map((each) => targetPath(each, path, ids)),
+    reenter: reenter === true,
     actions: namesOf(actions),
     description: textOf(description),
   };

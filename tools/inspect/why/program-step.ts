@@ -1,25 +1,34 @@
 /**
- * Determines which transition an XState program took. XState's inspection messages have the states before and
- * after a step, but no guard results, so these are inferred.
+ * Determines which transitions an XState program took. Its inspection messages have no guard results, so
+ * every selection that XState could have made is compared with the state after the step.
  */
 
-import { outlineOf, type StateOutline, type TransitionOutline } from '../protocol/machine-outline.ts';
+import { outlineOf, type StateOutline } from '../protocol/machine-outline.ts';
 import { activePaths, type StateValue } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
+import {
+  type Declared,
+  declaredIn,
+  flat,
+  isInside,
+  mayBePreempted,
+  mayLeadTo,
+} from './possible-selection.ts';
 
-export interface ProgramCandidate {
-  /** The path of the state that declares it; '' for the machine itself. */
-  readonly state: string;
-  readonly transition: TransitionOutline;
+export interface ProgramCandidate extends Declared {
   /** `notReached`: an earlier candidate was taken. */
-  readonly outcome: 'taken' | 'refused' | 'notReached';
+  readonly outcome: 'taken' | 'refused' | 'notReached' | 'unknown';
+  /** False if the outcome is unknown, or holds only if no action raised an event. */
+  readonly isCertain: boolean;
 }
 
 interface ProgramStep {
   readonly before: StateValue;
   /** The type of the event. */
   readonly event: string;
-  readonly after: StateValue;
+  /** Null if the step threw, so that its state tells nothing. */
+  readonly after: StateValue | null;
+  readonly hasNewContext: boolean;
   /** The transitions that were taken, as in `KnownStep`. Null: unknown. */
   readonly taken: readonly string[] | null;
 }
@@ -42,98 +51,83 @@ export function candidatesAt(timeline: Timeline, moment: number): readonly Progr
   const { actor = null, event = null, snapshot = null } = timeline.moment(moment) ?? {};
   const machine = machineOf(timeline, actor ?? '');
   if (actor === null || event === null || snapshot === null || machine === null) return [];
-  const before = timeline.snapshotAt(actor, timeline.lastChangeAt(actor, moment) - 1)?.value ?? '';
-  const { value: after, taken = null } = snapshot;
-  return candidatesIn(machine, { before, event: event.type, after, taken });
+  if (event.type === 'xstate.init' || event.type === 'xstate.stop') return [];
+  const { value: before = '', context } = timeline.snapshotAt(actor, moment - 1) ?? {};
+  const after = snapshot.status === 'error' ? null : snapshot.value;
+  const hasNewContext = JSON.stringify(context) !== JSON.stringify(snapshot.context);
+  const { taken = null } = snapshot;
+  return candidatesIn(machine, { before, event: event.type, after, hasNewContext, taken });
 }
 
-/** In the order in which XState tries them. Parallel regions decide on their own. */
+/** The transitions that one step selects: at most one in each parallel region. */
+type Selection = readonly Declared[];
+
+/** Each parallel region with a guard multiplies the selections. Beyond this number, they are not compared. */
+const MAX_SELECTIONS = 256;
+
+/** In the order in which XState tries them. */
 export function candidatesIn(machine: StateOutline, step: ProgramStep): readonly ProgramCandidate[] {
-  const active = new Set(['', ...activePaths(step.before)]);
-  const then = new Set(['', ...activePaths(step.after)]);
-  const states = flat(machine);
-  const innermost = states.filter(
-    ({ path, children }) => active.has(path) && !children.some((child) => active.has(child.path)),
-  );
-  const seen = new Set<TransitionOutline>();
-  return innermost.flatMap(({ path }) => {
-    const tried = ancestorsOf(path)
-      .flatMap((each) => states.filter((state) => state.path === each))
-      .flatMap(({ path: state, transitions }) =>
-        transitions
-          .filter(({ event }) => matches(event, step.event))
-          .map((transition) => ({ state, transition })),
-      )
-      // Two regions may share an ancestor.
-      .filter(({ transition }) => !seen.has(transition));
-    for (const { transition } of tried) seen.add(transition);
-    const taken =
-      step.taken === null ? likely(tried, { states, active, then }) : takenAmong(tried, step.taken);
-    return tried.map((one, index) => ({ ...one, outcome: outcomeAt(index, taken) }));
+  const before = new Set(['', ...activePaths(step.before)]);
+  const active = flat(machine).filter(({ path }) => before.has(path));
+  const tried = active.flatMap((state) => candidatesOf(state, step.event));
+  const known = step.taken && tried.filter((one) => step.taken?.includes(idOf(one, tried)));
+  const all = selectionsIn(machine, before, known ?? tried);
+  const after = step.after === null ? null : new Set(['', ...activePaths(step.after)]);
+  const possible = (mayRaise: boolean) => {
+    if (known !== null) return all.slice(0, 1);
+    if (after === null || all.length > MAX_SELECTIONS) return [];
+    return all.filter((one) => mayLeadTo(one, { ...step, machine, before, after, mayRaise }));
+  };
+  const [certain, likely] = [possible(true), possible(false)];
+  return tried.map((candidate) => {
+    const outcome = sharedOutcome(candidate, certain, tried);
+    if (outcome !== 'unknown') return { ...candidate, outcome, isCertain: true };
+    return { ...candidate, outcome: sharedOutcome(candidate, likely, tried), isCertain: false };
   });
 }
 
-type Tried = readonly Omit<ProgramCandidate, 'outcome'>[];
-
-/** `taken` is the index of the candidate that was taken, or -1. */
-function outcomeAt(index: number, taken: number): ProgramCandidate['outcome'] {
-  if (index === taken) return 'taken';
-  return taken !== -1 && index > taken ? 'notReached' : 'refused';
+/** XState tries the exact event type first, and then the longest wildcard: 'order.*' before '*'. */
+function candidatesOf(state: StateOutline, type: string): readonly Declared[] {
+  const matches = (event: string) =>
+    event === '*' || (event.endsWith('.*') && `${type}.`.startsWith(event.slice(0, -1)));
+  const all = declaredIn(state).filter(({ transition }) => transition.event !== '');
+  const wildcards = all
+    .filter(({ transition: { event } }) => event !== type && matches(event))
+    .sort((one, other) => other.transition.event.length - one.transition.event.length);
+  return [...all.filter(({ transition }) => transition.event === type), ...wildcards];
 }
 
-function takenAmong(tried: Tried, taken: readonly string[]): number {
-  return tried.findIndex(({ state, transition: { event } }, index) => {
-    const earlier = tried
-      .slice(0, index)
-      .filter((one) => one.state === state && one.transition.event === event);
-    return taken.includes(`${state} ${event} ${earlier.length}`);
+/** As in `KnownStep`. */
+function idOf(candidate: Declared, tried: readonly Declared[]): string {
+  const { state, transition } = candidate;
+  const alike = tried.filter((one) => one.state === state && one.transition.event === transition.event);
+  return `${state} ${transition.event} ${alike.indexOf(candidate)}`;
+}
+
+/**
+ * The selections for all results of the guards, beginning with the one for which all hold. A state tries its
+ * own candidates only if none of its active children has selected one.
+ */
+function selectionsIn(state: StateOutline, active: ReadonlySet<string>, tried: Selection): Selection[] {
+  let inner: Selection[] = [[]];
+  for (const child of state.children.filter(({ path }) => active.has(path))) {
+    const added = selectionsIn(child, active, tried);
+    inner = inner.flatMap((one) => added.map((other) => [...one, ...other])).slice(0, MAX_SELECTIONS + 1);
+  }
+  const own = tried.filter((one) => one.state === state.path).map((one) => [one]);
+  const unguarded = own.findIndex(([one]) => one?.transition.guard === '');
+  const fallbacks = unguarded === -1 ? [...own, []] : own.slice(0, unguarded + 1);
+  return inner.flatMap((selection) => (selection.length > 0 ? [selection] : fallbacks));
+}
+
+/** The outcome that the candidate has in all these selections. */
+function sharedOutcome(candidate: Declared, selections: readonly Selection[], tried: readonly Declared[]) {
+  const precedes = (one: Declared) =>
+    isInside(one.state, candidate.state) ||
+    (one.state === candidate.state && tried.indexOf(one) < tried.indexOf(candidate));
+  const [first = 'unknown', ...others] = selections.map((selection): ProgramCandidate['outcome'] => {
+    if (selection.includes(candidate)) return mayBePreempted(candidate, selection) ? 'unknown' : 'taken';
+    return selection.some(precedes) ? 'notReached' : 'refused';
   });
-}
-
-interface Change {
-  readonly states: readonly StateOutline[];
-  readonly active: ReadonlySet<string>;
-  readonly then: ReadonlySet<string>;
-}
-
-/** The index of the candidate that was most likely taken, or -1. */
-function likely(tried: Tried, change: Change): number {
-  const possible = tried.map(({ transition }) => isPossible(transition, change));
-  const hasMoved = tried.findIndex(
-    ({ transition }, position) =>
-      possible[position] && transition.targets.some((path) => !change.active.has(path)),
-  );
-  const unguarded = tried.findIndex(({ transition }) => transition.guard === '');
-  // A state change shows which transition was taken. If the state did not change, the first transition that
-  // is consistent with that is the most likely.
-  return hasMoved === -1 || (unguarded !== -1 && unguarded < hasMoved) ? possible.indexOf(true) : hasMoved;
-}
-
-/** False if the transition would have led to another state. */
-function isPossible({ targets }: TransitionOutline, change: Change, depth = 0): boolean {
-  return targets.every((path) => {
-    const state = change.states.find((each) => each.path === path);
-    // A history state stands for another state of its parent.
-    const shown = state?.kind === 'history' ? path.split('.').slice(0, -1).join('.') : path;
-    if (change.then.has(shown)) return true;
-    const onwards = state?.transitions.filter(({ event }) => event === '') ?? [];
-    return (
-      depth < 5 &&
-      onwards.some((always) => always.targets.length > 0 && isPossible(always, change, depth + 1))
-    );
-  });
-}
-
-const flat = (state: StateOutline): readonly StateOutline[] => [state, ...state.children.flatMap(flat)];
-
-/** The innermost first, and the machine itself last. */
-function ancestorsOf(path: string): readonly string[] {
-  const names = path === '' ? [] : path.split('.');
-  return [...names.map((_, position) => names.slice(0, names.length - position).join('.')), ''];
-}
-
-/** A machine may listen to 'order.*' or to '*'. */
-function matches(listened: string, type: string): boolean {
-  if (listened === '*') return !type.startsWith('xstate.');
-  return listened.endsWith('.*') ? `${type}.`.startsWith(listened.slice(0, -1)) : listened === type;
+  return others.every((outcome) => outcome === first) ? first : 'unknown';
 }

@@ -110,7 +110,9 @@ function ActorChart({ id }: { readonly id: string }) {
   const machine = machineOf(timeline.value, id);
   if (machine === null) return <p class="hint-text">{NO_STATES}</p>;
   const latest = timeline.value.lastChangeAt(id, shownMoment.value);
-  const taken = candidatesAt(timeline.value, latest).filter(({ outcome }) => outcome === 'taken');
+  const taken = candidatesAt(timeline.value, latest).filter(
+    ({ outcome, isCertain }) => outcome === 'taken' && isCertain,
+  );
   return (
     <ChartView
       svg={pictureOf(machine)}
@@ -126,6 +128,7 @@ const outcomes = {
   taken: ['✓', 'taken'],
   refused: ['✕', 'not taken: its guard does not hold'],
   notReached: ['–', 'not tried'],
+  unknown: ['?', 'unknown: the states before and after the step do not tell'],
 } as const;
 
 /** Which transition a step took, and which ones it did not. */
@@ -136,11 +139,13 @@ export function ProgramGuards({ moment }: { readonly moment: number }) {
   const context = timeline.value.snapshotAt(actor ?? '', moment - 1)?.context;
   return (
     <>
-      {candidates.map(({ state, transition, outcome }, position) => (
+      {candidates.map(({ state, transition, outcome, isCertain }, position) => (
         <p key={position} class={outcome === 'taken' ? '' : 'hint-text'}>
-          <b aria-hidden="true">{outcomes[outcome][0]}</b> <code>{labelOf(transition)}</code>
+          <b aria-hidden="true">{isCertain ? outcomes[outcome][0] : '?'}</b>{' '}
+          <code>{labelOf(transition)}</code>
           {transition.target && ` → ${transition.target}`}
           <small>{` in ${state || 'every state'}, ${outcomes[outcome][1]}`}</small>
+          {!isCertain && outcome !== 'unknown' && <small>, unless an action raised an event</small>}
         </p>
       ))}
       {/* XState does not report what a guard has read, so everything that it could read is shown. */}
@@ -160,6 +165,8 @@ function withoutTransition(moment: number): string {
   if (type === 'xstate.init') return `Its initial state is ${state}.`;
   if (type === 'xstate.stop') return `It was stopped while it was in ${state}.`;
   if (snapshot?.status === 'error') return `${state} does not handle this error, so ${actor} fails, too.`;
+  const before = stateText(timeline.value.snapshotAt(actor ?? '', moment - 1)?.value ?? '') || state;
+  if (before !== state) return `It went from ${before} to ${state}, but not by a transition for ${type}.`;
   if (type.startsWith('xstate.')) return `${state} does nothing when that happens.`;
   return `${state} has no transition for ${type}, so the event is ignored.`;
 }

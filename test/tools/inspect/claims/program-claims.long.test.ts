@@ -1,0 +1,3 @@
+/** Compares more charts. */
+
+import './program-claims.system.test.ts';

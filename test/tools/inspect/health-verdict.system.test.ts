@@ -23,8 +23,11 @@ describe('the verdict on a cluster', () => {
     });
   });
 
-  it('ignores an election, which takes less than a second', () => {
-    expect(judge({}, { leader: null }).severity).toBe('well');
+  it('does not say that writes fail during an election, which takes less than a second', () => {
+    expect(judge({}, { leader: null })).toMatchObject({
+      severity: 'risk',
+      headline: 'No leader: writes wait for an election.',
+    });
   });
 
   it('says how many members to start if there is no majority, as one problem', () => {

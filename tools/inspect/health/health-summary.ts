@@ -72,7 +72,7 @@ function well(samples: readonly HealthSample[], last: HealthSample): Verdict {
   return {
     ...calm,
     headline: 'The cluster is healthy.',
-    more: `${last.leader ?? 'A new leader'} leads.${reserve}${high}`,
+    more: `${last.leader} leads.${reserve}${high}`,
   };
 }
 

@@ -98,6 +98,7 @@ function memberFrom(member: MemberSample, views: readonly View[], leaderId: stri
     role: isDown ? 'down' : role,
     term: own?.role.term ?? (views[0] as View).role.term,
     reason: isDown ? NO_CONNECTION : null,
+    lacksLeader: own !== undefined && leaderId !== null && own.role.leaderId !== leaderId,
     behindMs: null,
     learned: null,
     diskMs: own?.values.diskMs ?? null,

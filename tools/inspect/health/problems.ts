@@ -9,6 +9,7 @@ import {
 } from './group-problems.ts';
 import type { Verdict } from './health-verdict.ts';
 import {
+  DOWN_MS,
   type HealthSample,
   LEADERLESS_MS,
   LIMITS,
@@ -46,13 +47,14 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
     withFullStore(samples, last),
     slowWrites,
     // If there is no leader, the advice for that problem already names the members that are down.
-    leaderless === null ? withoutMember(samples, last) : null,
+    ...(leaderless === null ? [withoutMember(samples, last), withCutOffMember(samples, last)] : []),
     groups === undefined ? null : withClosedReplicas(samples, groups),
     groups === undefined ? null : withUnderReplicatedShards(samples, groups),
     withFullDisk(samples, last),
     withExpiringCertificates(last),
     withSlowDisk(samples, last, slowWrites !== null),
     ...last.resources.map((resource) => nearlyUsedUp(samples, resource)),
+    leaderless === null ? withLateMember(last) : null,
   ];
   return all
     .filter((problem) => problem !== null)
@@ -66,10 +68,10 @@ export function problemsOf(samples: readonly HealthSample[]): readonly Verdict[]
 function withoutResponses(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
   const since = sinceWhen(samples, ({ members }) => members.every(({ reason }) => reason !== null));
   const haveEnded = last.members.filter(({ reason }) => reason === REFUSED).length > last.members.length / 2;
-  if (since === null || haveEnded || last.timeMs - since < LEADERLESS_MS) return null;
+  if (since === null || haveEnded) return null;
   return {
     severity: 'unknown',
-    headline: `No ${last.groups === undefined ? 'member' : 'host'} has responded for ${duration(last.timeMs - since)}.`,
+    headline: `No ${last.groups === undefined ? 'member' : 'host'} has responded${lasting(last, since)}.`,
     more: '',
     help: {
       clientsSee: 'Unknown. If they get no responses either, all requests fail.',
@@ -81,11 +83,25 @@ function withoutResponses(samples: readonly HealthSample[], last: HealthSample):
   };
 }
 
+/** ' for 6 s', or '' if only the last poll has shown the problem. */
+const lasting = ({ timeMs }: HealthSample, sinceMs: number) =>
+  timeMs === sinceMs ? '' : ` for ${duration(timeMs - sinceMs)}`;
+
 function withoutLeader(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
-  const since = sinceWhen(samples, ({ leader }) => leader === null);
-  if (since === null || last.timeMs - since < LEADERLESS_MS) return null;
-  const down = last.members.filter(({ role, isLearner }) => role === 'down' && !isLearner);
-  const needed = -spareMembers(last);
+  // A leader notices only after an election timeout that it has lost its majority.
+  const isDoomed = (sample: HealthSample) => spareMembers(sample, ({ reason }) => reason !== REFUSED) < 0;
+  const since = sinceWhen(samples, (sample) => sample.leader === null || isDoomed(sample));
+  if (since === null) return null;
+  const down = last.members.filter(({ reason, isLearner }) => reason !== null && !isLearner);
+  const needed = -spareMembers(last, ({ reason }) => reason === null);
+  if (needed <= 0 && last.timeMs - since < LEADERLESS_MS)
+    return {
+      severity: 'risk',
+      headline: 'No leader: writes wait for an election.',
+      more: '',
+      help: null,
+      sinceMs: since,
+    };
   const toDo =
     needed > 0
       ? `Restart ${listOf(down, 'or')} with its data: ${needed === 1 ? 'one is enough' : `${needed} are needed`}. ` +
@@ -94,7 +110,7 @@ function withoutLeader(samples: readonly HealthSample[], last: HealthSample): Ve
       : 'A majority is running. Check the network between the members: each must reach a majority.';
   return {
     severity: 'bad',
-    headline: `No leader for ${duration(last.timeMs - since)}: all writes fail.`,
+    headline: `No ${last.leader === null ? 'leader' : 'majority'}${lasting(last, since)}: all writes fail.`,
     more: '',
     help: {
       clientsSee:
@@ -199,20 +215,16 @@ function withoutMember(samples: readonly HealthSample[], last: HealthSample): Ve
   if (first === undefined) return null;
   // When the first of them stopped, which is a few seconds before it was declared down.
   const since = Math.min(...down.map(({ name }) => silentSince(samples, name)));
-  const spare = spareMembers(last);
+  const [is, has] = down.length === 1 ? ['is', 'has'] : ['are', 'have'];
   const hasEnded = first.reason === REFUSED;
   const canReplace = !hasEnded && last.groups === undefined;
   const replace = 'If its disk is lost, remove the member, and add it again with an empty directory:';
-  const more =
-    spare > 0
-      ? `The cluster tolerates ${spare} more ${spare === 1 ? 'failure' : 'failures'}.`
-      : 'If another member fails, all writes fail.';
   return {
     severity: 'risk',
-    headline: `${listOf(down, 'and')} ${down.length === 1 ? 'has' : 'have'} been down for ${duration(last.timeMs - since)}.`,
-    more: last.groups === undefined ? more : riskOf(last.groups),
+    headline: `${listOf(down, 'and')} ${since === last.timeMs ? is : `${has} been`} down${lasting(last, since)}.`,
+    more: last.groups === undefined ? toleranceOf(last) : riskOf(last.groups),
     help: {
-      clientsSee: `Nothing: a majority is running. Only clients with no endpoint other than ${listOf(down, 'or')} get no response.`,
+      clientsSee: `Nothing, as long as the leader reaches a majority. Only clients with no endpoint other than ${listOf(down, 'or')} get no response.`,
       toDo: hasEnded
         ? `Restart ${first.name} with its data; it catches up by itself. Its process has exited, and its log may say why.`
         : `${first.name}: ${first.reason}. Check its process, its machine and its network.${canReplace ? ` ${replace}` : ''}`,
@@ -221,6 +233,50 @@ function withoutMember(samples: readonly HealthSample[], last: HealthSample): Ve
     },
     sinceMs: since,
   };
+}
+
+/** Reports members that respond to the inspector, but do not exchange messages with the leader. */
+function withCutOffMember(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
+  const cutOff = last.members.filter(isCutOff);
+  if (cutOff.length === 0) return null;
+  const since = sinceWhen(samples, ({ members }) => members.some(isCutOff)) as number;
+  const [names, is] = [listOf(cutOff, 'and'), cutOff.length === 1 ? 'is' : 'are'];
+  const state = cutOff.every(({ lacksLeader }) => lacksLeader)
+    ? 'out of contact with'
+    : 'not keeping up with';
+  return {
+    severity: 'risk',
+    headline: `${names} ${is} ${state} the leader, ${last.leader}.`,
+    more: toleranceOf(last),
+    help: {
+      clientsSee: `Writes and linearizable reads through ${names} wait or fail. Serializable reads there may be stale.`,
+      toDo: `Check the network between ${last.leader} and ${names}, in both directions.`,
+      command: null,
+      began: beganAt(samples, since),
+    },
+    sinceMs: since,
+  };
+}
+
+/** A voter whose responses are lost still follows the leader. Only its replication lag shows the problem. */
+const isCutOff = ({ reason, lacksLeader, isLearner, behindMs }: MemberSample) =>
+  reason === null && (lacksLeader === true || (!isLearner && (behindMs ?? 0) >= DOWN_MS));
+
+/** Reports voters that have missed the last poll, but too few polls to count as down. */
+function withLateMember({ members }: HealthSample): Verdict | null {
+  const late = members.filter(
+    ({ reason, role, isLearner }) => reason !== null && role !== 'down' && !isLearner,
+  );
+  if (late.length === 0) return null;
+  const headline = `${listOf(late, 'and')} did not respond to the last poll.`;
+  return { severity: 'unknown', headline, more: '', help: null, sinceMs: null };
+}
+
+function toleranceOf(last: HealthSample): string {
+  const spare = spareMembers(last);
+  if (spare < 0) return 'The others are no majority, so all writes may fail.';
+  if (spare === 0) return 'If another member fails, all writes fail.';
+  return `The cluster tolerates ${spare} more ${spare === 1 ? 'failure' : 'failures'}.`;
 }
 
 function withFullDisk(samples: readonly HealthSample[], last: HealthSample): Verdict | null {
@@ -324,11 +380,13 @@ function addressIn({ members }: HealthSample): string {
   return (voters.find(({ role }) => role !== 'down') ?? voters[0])?.address ?? '';
 }
 
-/** How many more members may fail. If negative, how many are missing for a majority. */
-export function spareMembers({ members }: HealthSample): number {
+/** How many more voters may fail. If negative, how many are missing for a majority. */
+export function spareMembers(
+  { members }: HealthSample,
+  counts = (member: MemberSample) => member.reason === null && !isCutOff(member),
+): number {
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const running = voters.filter(({ role }) => role !== 'down');
-  return running.length - (Math.floor(voters.length / 2) + 1);
+  return voters.filter(counts).length - (Math.floor(voters.length / 2) + 1);
 }
 
 /** The time of the first of the polls that the member has missed. */

@@ -79,6 +79,8 @@ export interface MemberSample {
   readonly term: number;
   /** Why the member did not respond. Null if it did. */
   readonly reason: string | null;
+  /** True if it responds, but does not follow the leader that the others have. */
+  readonly lacksLeader?: boolean;
   /** Replication lag: how long ago the leader appended the last entry that this member has. */
   readonly behindMs: number | null;
   /** The fraction of the leader's log that a learner has. Null for other members, or if unknown. */

@@ -6,7 +6,14 @@ import type { MemberResponse } from '../../lib/members/ask-server.ts';
 import type { ClusterStatus, MemberStatus } from '../../lib/members/cluster-status.ts';
 import { type Metrics, numberIn } from '../../lib/members/metrics-text.ts';
 import { bucketsOf, increase, joinedBuckets } from './metric-changes.ts';
-import { DOWN_MS, type HealthSample, type MemberRole, type MemberSample, type Resource } from './sample.ts';
+import {
+  DOWN_MS,
+  type HealthSample,
+  type MemberRole,
+  type MemberSample,
+  REFUSED,
+  type Resource,
+} from './sample.ts';
 
 const isWrite = ({ grpc_method = '' }: Readonly<Record<string, string>>) => WRITES.test(grpc_method);
 
@@ -39,7 +46,8 @@ export class Sampler {
   /** The last round-trip time to each member. Servers measure it less often than it is polled. */
   readonly #networkMs = new Map<string, number>();
 
-  take({ status, responses, isStoreFull, certificates }: Poll): HealthSample {
+  take({ status: polled, responses, isStoreFull, certificates }: Poll): HealthSample {
+    const status = { ...polled, leader: leaderIn(polled) };
     const { timeMs, members } = status;
     const seconds = Math.max(0.001, (timeMs - this.#beforeMs) / 1000);
     const isFirst = this.#beforeMs === 0;
@@ -103,6 +111,7 @@ export class Sampler {
       isLearner,
       term: own?.term ?? status.term,
       reason: isLearning ? null : (silence?.reason ?? null),
+      lacksLeader: lacksLeader(responses.get(id), leaderId),
       behindMs: this.#behindMs(member, status),
       learned: isLearner && lag !== null && last > 0 ? 1 - lag / last : null,
       diskMs: readings && estimateP99Ms(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')),
@@ -120,7 +129,8 @@ export class Sampler {
   #isDown({ id, silence }: MemberStatus): boolean {
     const missed = silence === null ? 0 : (this.#missed.get(id) ?? 0) + 1;
     this.#missed.set(id, missed);
-    return missed >= DOWN_POLLS && (silence?.silentMs ?? 0) >= DOWN_MS;
+    // A refused connection is no late response: the process has exited.
+    return silence?.reason === REFUSED || (missed >= DOWN_POLLS && (silence?.silentMs ?? 0) >= DOWN_MS);
   }
 
   #networkTo(
@@ -155,6 +165,16 @@ export class Sampler {
     return timeMs - (before.timeMs + share * (after.timeMs - before.timeMs));
   }
 }
+
+/** Until their election timeout, followers still name a leader that has exited or stepped down. */
+function leaderIn({ leader, members }: ClusterStatus): string | null {
+  const { own = null, silence = null } = members.find(({ name }) => name === leader) ?? {};
+  return silence?.reason === REFUSED || (own !== null && own.role !== 'leader') ? null : leader;
+}
+
+/** `leaderId` is '' if the cluster has no leader. */
+const lacksLeader = (response: MemberResponse | undefined, leaderId: string) =>
+  response !== undefined && leaderId !== '' && response.leaderId !== leaderId;
 
 function revisionIn(responses: Poll['responses']): Pick<HealthSample, 'revision'> {
   const all = [...responses.values()].flatMap(({ revision }) => revision ?? []);

@@ -106,9 +106,9 @@ function Lane({ id, name }: MemberSample) {
 }
 
 function MemberNow({ member, last }: { readonly member: MemberSample; readonly last: HealthSample }) {
-  const { role, reason, isLearner, learned, leads } = member;
-  const doing =
-    leads === undefined ? (last.leader === null ? 'no leader' : role) : `leads ${leads.led} of ${leads.of}`;
+  const { role, reason, isLearner, learned, leads, lacksLeader } = member;
+  const asServer = last.leader === null || lacksLeader ? 'no leader' : role;
+  const doing = leads === undefined ? asServer : `leads ${leads.led} of ${leads.of}`;
   if (role === 'down')
     return (
       <>

@@ -11,7 +11,7 @@ const answers: readonly (readonly [RegExp, string])[] = [
   [/Why would (n\d) vote for (n\d)\?/, '^$1 would vote for $2.* holds'],
   [/Why does (n\d) refuse\?/, '^$1 refuses its (pre-)?vote: '],
   [/Why does (n\d) not win\?/, '^$1 has [01] of 3 (pre-)?votes; 2 are needed'],
-  [/Why is there no leader\?/, '^No server has asked for votes yet|^n. has [01] of 3 (pre-)?votes; 2 are'],
+  [/Why is there no leader\?/, '^No server asks for votes now|^n. has [01] of 3 (pre-)?votes; 2 are'],
   [/Why is .* not committed\?/, '^. of 3 servers ha(s|ve) it|^Only a leader commits'],
   [/Why does the client get no response\?/, 'responds when|must first apply'],
 ];

@@ -236,6 +236,9 @@ it('an entry of a cut-off leader is not committed if the others have another one
 
   expect(await page.locator('[data-log=n3] .entry.open').count()).toBe(4);
   expect(await page.locator('[data-log=n3] .entry.committed').count()).toBe(1);
+  expect(await page.locator('[data-log=n2] .entry.committed').count()).toBe(3);
+  await page.locator('[data-log=n3] .entry', { hasText: /^a$/ }).click();
+  await eventually(() => page.locator('.why-answer').textContent()).toContain('this one never will be');
 });
 
 describe('a link that is followed in an open page', () => {

@@ -99,8 +99,8 @@ describe('the reason why a branch was not taken', () => {
 
     expect(reason).toMatchObject({
       kind: 'notReached',
-      by: { guard: 'termIsNewer' },
-      text: 'Branch 5 of every state comes before it and was taken.',
+      by: { actions: ['grantVote'] },
+      text: '“[termIsCurrent && voteIsFree && logIsUpToDate] grantVote → follower” in follower comes before it and was taken.',
     });
     const refused = whyNot(
       explain(server, event),
@@ -108,7 +108,7 @@ describe('the reason why a branch was not taken', () => {
     );
     expect(refused).toMatchObject({
       kind: 'refused',
-      text: 'Its guard is false: leasesAreEnabled does not hold, termIsCurrent does not hold.',
+      text: 'It is tried only before “[termIsNewer] adoptTerm → follower”, when its guard is false: leasesAreEnabled does not hold, termIsCurrent does not hold.',
       atoms: [
         { name: 'leasesAreEnabled' },
         {

@@ -76,7 +76,7 @@ describe('the path of causes', () => {
 });
 
 describe('the attempts of a step', () => {
-  test('contain the one that failed, and the values of both sides', () => {
+  test('have the values of both sides, and do not reject a transition that is taken later', () => {
     const { explainer, momentOf } = played(commands);
 
     const explanation = explainer.explanationOf(momentOf('n2 votes for n3'));
@@ -84,7 +84,6 @@ describe('the attempts of a step', () => {
     expect(typeof explanation).toBe('object');
     const attempts = attemptsIn(explanation as Exclude<typeof explanation, string>);
     expect(attempts).toMatchObject([
-      { isTaken: false, conditions: [{ name: 'termIsCurrent', holds: false, event: '2', server: '1' }] },
       { isTaken: true, branch: { actions: ['adoptTerm'] }, conditions: [{ name: 'termIsNewer' }] },
       {
         isTaken: true,
@@ -139,7 +138,7 @@ describe('the order of the attempts', () => {
     const { shown, others } = rankedAt('n2 votes for n3');
 
     expect(namesIn(shown)).toEqual(['termIsCurrent voteIsFree logIsUpToDate', 'termIsNewer']);
-    expect(namesIn(others)).toEqual(['termIsCurrent']);
+    expect(others).toEqual([]);
   });
 
   test('begins with the guard that failed, if the step refuses something', () => {

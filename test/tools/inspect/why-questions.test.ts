@@ -189,7 +189,7 @@ describe('why there is no leader', () => {
   test('if too few servers run', () => {
     const { ask } = playedUntil('cluster n1 n2 n3\nelect n1\nsettle\ncrash n1\ncrash n2');
 
-    expect(ask({ kind: 'noLeader' }).text).toBe('Only 1 of 3 servers are up; a leader needs 2 votes.');
+    expect(ask({ kind: 'noLeader' }).text).toBe('Only 1 of 3 servers can vote; a leader needs 2 votes.');
   });
 });
 

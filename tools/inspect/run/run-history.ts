@@ -4,6 +4,7 @@
  * place, so components cannot detect a change by identity.
  */
 
+import type { EntryPosition } from '../timeline/commits.ts';
 import type { Flight } from '../timeline/flights.ts';
 import type { Moment } from '../timeline/moment.ts';
 import { activePaths, type Snapshot } from '../timeline/moment.ts';
@@ -24,8 +25,6 @@ import type {
   RunEvent,
   Weight,
 } from './what-happened.ts';
-
-type EntryPosition = Pick<LoggedEntry, 'index' | 'term'>;
 
 export class RunHistory {
   readonly #timeline: Timeline;
@@ -73,7 +72,7 @@ export class RunHistory {
 
   /** The moment at which a leader committed the entry, or null. Other servers learn of the commit later. */
   commitOf(entry: EntryPosition): number | null {
-    return this.#recorder.commits.momentOf(entry);
+    return this.#timeline.commits.momentOf(entry);
   }
 
   /** The moments at which the server received a heartbeat without entries. */

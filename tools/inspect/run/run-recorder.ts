@@ -4,7 +4,6 @@ import { getOrInsert } from '../../lib/cache.ts';
 import type { Moment } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { ClientRequests } from './client-requests.ts';
-import { Commits } from './commits.ts';
 import { CutOffs } from './cut-offs.ts';
 import { LeaderChanges, Leaderships } from './leader-changes.ts';
 import { RunClock } from './run-clock.ts';
@@ -20,7 +19,6 @@ export class RunRecorder {
   readonly #timeline: Timeline;
   readonly servers = new Map<string, ServerRecord>();
   readonly requests = new ClientRequests();
-  readonly commits = new Commits();
   readonly leaderships = new Leaderships();
   readonly leaderChanges = new LeaderChanges();
   readonly cutOffs = new CutOffs();
@@ -47,8 +45,8 @@ export class RunRecorder {
 
   forgetBefore(moment: number): void {
     for (const record of this.servers.values()) record.forgetBefore(moment);
-    const { requests, commits, leaderships, leaderChanges, cutOffs, clock } = this;
-    for (const tracker of [requests, commits, leaderships, leaderChanges, cutOffs, clock])
+    const { requests, leaderships, leaderChanges, cutOffs, clock } = this;
+    for (const tracker of [requests, leaderships, leaderChanges, cutOffs, clock])
       tracker.forgetBefore(moment);
   }
 
@@ -71,7 +69,7 @@ export class RunRecorder {
     if (moment.event?.type === 'Booted') this.#detectCrash(record, number);
     const { heardMs, isBack } = record;
     const log = record.log.follow(this.#timeline.logAt(actor, number), view, number);
-    const newlyCommitted = this.commits.follow(log.committed, number);
+    const newlyCommitted = log.committed.filter((entry) => this.#timeline.commits.momentOf(entry) === number);
     const arrived = this.requests.arrive(actor, facts?.requests ?? [], log.appended, number);
     const completed = this.requests.respond(actor, facts?.responses ?? [], number);
     const silenceMs = heardMs === null ? null : timeMs - heardMs;

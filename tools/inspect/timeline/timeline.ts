@@ -20,6 +20,7 @@ import { type Actor, ActorRecord } from './actor-record.ts';
 import type { AvailabilityState } from './availability.ts';
 import { type BriefMessage, sentMessage } from './brief-message.ts';
 import { type BriefStep, briefStep } from './brief-step.ts';
+import { Commits } from './commits.ts';
 import { Flights } from './flights.ts';
 import type { Moment, Snapshot } from './moment.ts';
 import { type RecordedLine, RecordedSnapshot, stoppedSnapshot } from './recorded-snapshot.ts';
@@ -44,6 +45,7 @@ export class Timeline {
   #forgotten = 0;
   readonly #known = new Map<string, ActorRecord>();
   readonly flights = new Flights();
+  readonly commits = new Commits();
   readonly #partitions = new ValueHistory<Partition>();
   readonly #longestRunsMs = new Map<string, number>();
   /** The moments at which an invariant was violated. */
@@ -228,7 +230,10 @@ export class Timeline {
     const facts = step?.facts ?? null;
     this.#append({ number, timeMs, actor: id, event, from, snapshot, message, facts, note: null });
     known.snapshots.add(number, snapshot);
-    if (snapshot.view !== null) known.follow(lines, step, { number, timeMs });
+    if (snapshot.view !== null) {
+      known.follow(lines, step, { number, timeMs });
+      this.commits.follow(id, snapshot.view, this.logAt(id, number), number);
+    }
     for (const { to, message } of step?.sent ?? [])
       this.flights.sent({ from: id, to, message, moment: number }, this.#isBroken(id, to));
   }
@@ -273,6 +278,7 @@ export class Timeline {
     for (const record of this.#known.values()) record.forgetBefore(this.#forgotten);
     this.#partitions.forgetBefore(this.#forgotten);
     this.flights.forgetBefore(this.#forgotten);
+    this.commits.forgetBefore(this.#forgotten);
     while ((this.violations[0] ?? Infinity) < this.#forgotten) this.violations.shift();
     // Forgets stopped actors, because a program may spawn any number of them.
     for (const [id, { snapshots }] of this.#known)

@@ -36,9 +36,10 @@ export interface Condition {
  * if they were taken.
  */
 export function attemptsIn({ decisions }: Explanation): readonly Attempt[] {
-  const attempts = decisions.flatMap((decision) =>
+  const attempts = decisions.flatMap((decision, position) =>
     decision.candidates
       .filter((candidate) => isShown(decision, candidate))
+      .filter((candidate) => !isRevised(candidate, decisions.slice(position + 1)))
       .map((candidate) => ({
         branch: candidate.branch,
         child: decision.child,
@@ -49,6 +50,20 @@ export function attemptsIn({ decisions }: Explanation): readonly Attempt[] {
   );
   return attempts.filter((attempt, position) => !isRepeated(attempt, position, attempts));
 }
+
+/** True for a rejected branch that the step tries again, for example after it has adopted a newer term. */
+const isRevised = ({ branch, outcome }: Candidate, later: readonly Decision[]) =>
+  outcome === 'refused' && later.some(({ candidates }) => candidates.some((one) => one.branch === branch));
+
+/** '[termIsNewer] adoptTerm → follower' */
+export function branchText({ guard, actions, target }: Branch): string {
+  const effect = [actions.join(', '), target && `→ ${target}`].filter(Boolean).join(' ') || 'is ignored';
+  return guard === null ? effect : `[${guard}] ${effect}`;
+}
+
+/** A description in the spec states what is so when the branch is taken, so otherwise it is quoted. */
+export const untakenText = (description: string) =>
+  description && `It is meant for this case: “${description}”`;
 
 function isShown({ on, child }: Decision, { outcome, branch }: Candidate): boolean {
   if (outcome !== 'refused') return outcome === 'taken' && (child === '' || branch.actions.length > 0);

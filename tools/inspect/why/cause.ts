@@ -163,7 +163,7 @@ function requestsWrite(event: { readonly type: string } & Fields): (effect: Trac
   const { index, term, currentTerm } = event;
   return ([type, given]) => {
     if (type === 'saveTermAndVote') return given === currentTerm;
-    if (type === 'saveLogStart') return (given as Fields).index === index;
+    if (type === 'saveLogStart') return Number((given as Fields).index) <= Number(index);
     if (type !== 'saveEntries') return false;
     const last = (given as readonly Fields[]).at(-1);
     return last?.index === index && last?.term === term;

@@ -5,6 +5,7 @@ import type { Server } from '../../../generated/server/role.ts';
 import type { RunHistory } from '../run/run-history.ts';
 import type { Moment } from '../timeline/moment.ts';
 import type { Timeline } from '../timeline/timeline.ts';
+import { branchText } from './attempts.ts';
 import { CauseIndex, type ServerStep } from './cause.ts';
 import {
   branchesOf,
@@ -166,24 +167,36 @@ export function whyNot({ decisions }: Explanation, branchNumber: number, child =
       candidate.branch.number === branchNumber ? [{ decision, candidate }] : [],
     ),
   );
-  const found = asked.find(({ candidate }) => candidate.outcome === 'taken') ?? asked[0];
-  return found === undefined ? notAsked(branch, own) : answer(found.decision, found.candidate);
+  // A step may try a branch again, for example after it has adopted a newer term. The last try decides.
+  const found = asked.find(({ candidate }) => candidate.outcome === 'taken') ?? asked.at(-1);
+  if (found === undefined) return notAsked(branch, own);
+  return answer(found.decision, found.candidate, own.slice(own.indexOf(found.decision) + 1));
 }
 
-function answer(decision: Decision, { branch, outcome, guard }: Candidate): WhyNot {
+/** `later` are the decisions of the same chart in the rest of the step. */
+function answer(
+  decision: Decision,
+  { branch, outcome, guard }: Candidate,
+  later: readonly Decision[],
+): WhyNot {
   if (outcome === 'taken') return { kind: 'taken', branch, decision, text: 'It was taken.' };
+  const candidates = [decision, ...later].flatMap((each) => each.candidates);
+  const by = candidates.find((candidate) => candidate.outcome === 'taken')?.branch ?? branch;
   if (outcome === 'notReached') {
-    const by = decision.candidates.find((candidate) => candidate.outcome === 'taken')?.branch ?? branch;
-    const text = `Branch ${by.number} of ${stateText(by)} comes before it and was taken.`;
+    const text = `“${branchText(by)}” in ${stateText(by)} comes before it and was taken.`;
     return { kind: 'notReached', branch, decision, by, text };
   }
   const atoms = guard === null ? [] : decidingConditions(guard);
-  const facts = atoms.map(({ name, holds }) => `${name} ${holds ? 'holds' : 'does not hold'}`);
-  return { kind: 'refused', branch, decision, atoms, text: `Its guard is false: ${facts.join(', ')}.` };
+  const facts = atoms.map(({ name, holds }) => `${name} ${holds ? 'holds' : 'does not hold'}`).join(', ');
+  const isOutdated = by !== branch && later.some(({ on }) => on === decision.on);
+  const when = isOutdated ? `It is tried only before “${branchText(by)}”, when its` : 'Its';
+  return { kind: 'refused', branch, decision, atoms, text: `${when} guard is false: ${facts}.` };
 }
 
 function notAsked(branch: Branch, decisions: readonly Decision[]): WhyNot {
-  const roles = [...new Set(decisions.map(({ role }) => role))];
+  // A state that the step enters after it has handled the event does not get that event.
+  const handling = decisions.filter(({ on }) => on === branch.on);
+  const roles = [...new Set((handling.length > 0 ? handling : decisions).map(({ role }) => role))];
   if (roles.length === 0) return { kind: 'notAsked', branch, text: 'This chart got no event in this step.' };
   const isActive = roles.some((role) => branch.state === '' || `${role}.`.startsWith(`${branch.state}.`));
   const triggers = [...new Set(decisions.map(({ on }) => on))].filter((on) => on !== 'always');

@@ -60,13 +60,17 @@ function faultBehind(timeline: Timeline, moment: number): number | null {
     return null;
   const leader = lastLeaderOf(timeline, actor, moment);
   if (leader === null) return null;
-  const isSilent =
-    !timeline.isRunningAt(leader, moment) ||
-    timeline.isPausedAt(leader, moment) ||
-    timeline.isCutAt(moment, leader, actor);
-  if (!isSilent) return null;
+  // Only a fault that still lasts explains the timeout.
+  const lasting = {
+    down: !timeline.isRunningAt(leader, moment),
+    pause: timeline.isPausedAt(leader, moment),
+    partition: timeline.isCutAt(moment, leader, actor),
+  };
+  const kinds = Object.entries(lasting).flatMap(([kind, lasts]) => (lasts ? [kind] : []));
+  if (kinds.length === 0) return null;
   for (let at = moment; at >= Math.max(timeline.first, moment - MAX_MOMENTS_BACK); at -= 1)
-    if (silences(timeline, at, leader, actor)) return at;
+    if (kinds.includes(timeline.moment(at)?.note?.kind ?? '') && silences(timeline, at, leader, actor))
+      return at;
   return null;
 }
 

@@ -4,7 +4,7 @@ import './all-transitions.css';
 import { useEffect, useState } from 'preact/hooks';
 import type { Branch } from '../../../../generated/branch.ts';
 import { addressOf } from '../../../lib/chart/child-and-timer-names.ts';
-import { conditionsIn } from '../../why/attempts.ts';
+import { branchText, conditionsIn, untakenText } from '../../why/attempts.ts';
 import { Dialog } from '../dialog.tsx';
 import { lazy } from '../lazy-component.tsx';
 import { textOf, timeTextOf } from '../time/moment-output.tsx';
@@ -115,7 +115,7 @@ function TransitionList({ branches, taken, chosen, onChoose }: ListProps) {
   }, [chosen, branches.length]);
   return (
     <fieldset aria-label="Transitions">
-      {branches.map(({ number, state, on, guard, actions, target }) => (
+      {branches.map(({ number, state, on }) => (
         <div key={number}>
           {state !== branches[number - 1]?.state && <h3>{state || 'in every state'}</h3>}
           <label class={taken.includes(number) ? 'row is-taken' : 'row'}>
@@ -126,8 +126,7 @@ function TransitionList({ branches, taken, chosen, onChoose }: ListProps) {
               onChange={() => onChoose([number])}
             />
             <span>
-              <b>{on}</b> {guard && `[${guard}]`} {actions.join(', ')} {target && `→ ${target}`}
-              {!target && actions.length === 0 && 'is ignored'}
+              <b>{on}</b> {branchText(branches[number] as Branch)}
             </span>
           </label>
         </div>
@@ -159,7 +158,7 @@ function Answer({ step, child, chosen }: AnswerProps) {
       <table class="guards">
         <ConditionRows conditions={conditions} moment={step} />
       </table>
-      <p class="hint-text">{why}</p>
+      <p class="hint-text">{answer.kind === 'taken' ? why : untakenText(why)}</p>
       <Citations list={citationsIn(citation)} />
     </>
   );

@@ -36,8 +36,8 @@ export const cluster = computed(() => {
   return {
     moment: shownMoment.value,
     servers,
-    /** The highest committed index that any server knows. */
-    commitIndex: Math.max(0, ...servers.map(({ commitIndex }) => commitIndex)),
+    /** The highest committed index that any server has known. */
+    commitIndex: timeline.value.commits.indexAt(shownMoment.value),
     /** The last index of the longest log. */
     lastIndex: Math.max(0, ...servers.map(({ lastIndex }) => lastIndex)),
     /** The running leader of the highest term. */

@@ -2,14 +2,15 @@
 
 import './logs.css';
 import { computed } from '@preact/signals';
+import { holdersOf, noteOnEntries } from '../../run/entry-fate.ts';
 import { entryText, isServerCommand } from '../../run/entry-text.ts';
+import type { Fate } from '../../timeline/commits.ts';
 import { entryAt, type TracedEntry } from '../../timeline/traced-log.ts';
 import { pixels } from '../lanes/pixels.ts';
 import { termStyle } from '../palette.ts';
-import { actorInView } from '../view-state.ts';
+import { actorInView, timeline } from '../view-state.ts';
 import { ask } from '../why/asked-question.ts';
 import { cluster, roleWords, type ServerNow, voteWords } from './cluster-now.ts';
-import { isKept, isOnlyOn, noteOnEntries } from './entry-fate.ts';
 import { roving, useTabStop } from './roving.ts';
 import { positionOf, shortened, stage, textWidth } from './stage.ts';
 
@@ -85,9 +86,9 @@ export function Logs() {
 
 function logOf(server: ServerNow, indexes: readonly number[]) {
   const { id, role, view, term, isKnown, snapshotIndex, lastIndex } = server;
-  const { commitIndex, leader } = cluster.value;
+  const { commitIndex, leader, moment } = cluster.value;
   const { matchIndex = 0, nextIndex = 0 } = leader?.view?.followers?.[id] ?? {};
-  const note = noteOnEntries(server);
+  const note = leader === null ? '' : noteOnEntries(timeline.value, moment, id, leader.id);
   // The commit line is omitted where it would cross the note.
   const hasLine = cluster.value.lastIndex > 0 && (note === '' || commitIndex <= lastIndex);
   const isNextHidden = matchIndex > 0 && columnOf(nextIndex) === columnOf(matchIndex);
@@ -140,15 +141,26 @@ function olderEntriesOf({ snapshotIndex, lastIndex }: ServerNow) {
   );
 }
 
-/** Draws an entry: filled if it is committed, dashed if its server is down and no running server has it. */
+const fateWords: Readonly<Record<Fate, string>> = {
+  committed: 'committed',
+  open: 'not committed',
+  lost: 'not committed, and never will be',
+  unknown: 'not known to be committed',
+};
+
+/** Draws an entry: filled if it is committed, or else dashed if no running server has it. */
 function entryOf(server: ServerNow, index: number) {
+  const { moment } = cluster.value;
   const entry = entryAt(server.last, index);
   const { term = 0, kind = 'unknown' } = entry ?? {};
-  const isCommitted = index <= cluster.value.commitIndex && (entry === null || isKept(server, entry));
-  const isAlone = entry !== null && server.role === 'down' && isOnlyOn(server, entry);
+  const withoutTerm = index <= server.commitIndex ? 'committed' : 'unknown';
+  const fate = entry === null ? withoutTerm : timeline.value.commits.fateAt(entry, moment);
+  const isCommitted = fate === 'committed';
+  const holders = entry === null || isCommitted ? [] : holdersOf(timeline.value, moment, entry);
+  const isAlone = holders.length > 0 && !holders.some((id) => timeline.value.isRunningAt(id, moment));
   const state = isCommitted ? 'committed' : isAlone ? 'open alone' : 'open';
   const text = entry === null ? '?' : entryText(entry);
-  const words = `${server.id}, entry ${index}: ${text}, term ${term}, ${isCommitted ? '' : 'not '}committed`;
+  const words = `${server.id}, entry ${index}: ${text}, term ${term}, ${fateWords[fate]}`;
   const askAbout = () => (isCommitted || entry === null ? null : askWhyOpen(entry));
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the explanation has the same question as a button.
@@ -158,7 +170,7 @@ function entryOf(server: ServerNow, index: number) {
       style={{ ...inColumn(index), ...termStyle(term) }}
       onClick={askAbout}
       onKeyPress={({ key }) => key === 'Enter' && askAbout()}
-      {...sign(words, `${kind} ${state}`)}
+      {...sign(words, `${kind} ${fate}${isAlone ? ' alone' : ''}`)}
     >
       {entry === null ? text : labelOf(entry)}
     </span>

@@ -86,7 +86,10 @@ function rejectionReason(vote: VoteResponse, step: Step): string {
     (vote.lastLogTerm === lastLogTerm && vote.lastLogIndex < after.lastLogIndex);
   if (isOlder) return `${from}'s log is older`;
   const isPreVote = moment.message?.type === 'PreVoteRequest';
-  if (isPreVote || after.votedFor === null || after.votedFor === from) return hearing(step);
+  if (isPreVote && vote.term === after.currentTerm) return `term ${vote.term} has already begun`;
+  // Only a server that hears a leader refuses a newer term without adopting it.
+  if (vote.term > after.currentTerm || after.votedFor === null || after.votedFor === from)
+    return hearing(step);
   return `it has voted for ${after.votedFor === step.id ? 'itself' : after.votedFor}`;
 }
 

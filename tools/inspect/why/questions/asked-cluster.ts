@@ -1,9 +1,10 @@
 /** The cluster at the moment of a question: which servers are up and connected, and their state. */
 
 import type { Server } from '../../../../generated/server/role.ts';
+import { hasEntry } from '../../run/entry-fate.ts';
 import type { RunHistory } from '../../run/run-history.ts';
+import type { EntryPosition, Fate } from '../../timeline/commits.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
-import { entryAt } from '../../timeline/traced-log.ts';
 
 export interface AskedMoment {
   readonly timeline: Timeline;
@@ -11,11 +12,6 @@ export interface AskedMoment {
   readonly moment: number;
   /** The state of a server after its last step; null: the trace does not contain enough. */
   readonly stateOf: (server: string) => Server | null;
-}
-
-export interface EntryPosition {
-  readonly index: number;
-  readonly term: number;
 }
 
 export class AskedCluster {
@@ -48,10 +44,12 @@ export class AskedCluster {
       .sort((one, other) => termOf(other) - termOf(one));
   }
 
-  /** Equal index and term mean equal entries. A snapshot covers committed entries. @paper §5.3, §7 */
-  has(server: string, { index, term }: EntryPosition): boolean {
-    if (index <= (this.view(server)?.logStart.index ?? 0)) return true;
-    return entryAt(this.asked.timeline.logAt(server, this.asked.moment), index)?.term === term;
+  has(server: string, entry: EntryPosition): boolean {
+    return hasEntry(this.asked.timeline, this.asked.moment, server, entry);
+  }
+
+  fateOf(entry: EntryPosition): Fate {
+    return this.asked.timeline.commits.fateAt(entry, this.asked.moment);
   }
 
   /** Why `from` and `to` cannot exchange messages. Null if they can. */

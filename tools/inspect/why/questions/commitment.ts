@@ -7,34 +7,44 @@
 import type { Server } from '../../../../generated/server/role.ts';
 import { allVoters } from '../../../../spec/rules/membership.ts';
 import type { LogIndex, Term } from '../../../../spec/vocabulary.ts';
+import type { EntryPosition } from '../../timeline/commits.ts';
 import { guardHolds, type Support, supportersText, supportFor } from './ask-rule.ts';
-import type { AskedCluster, EntryPosition } from './asked-cluster.ts';
+import type { AskedCluster } from './asked-cluster.ts';
 import { type Answer, type AskedEntry, plainAnswer, type ServerAnswer } from './question.ts';
 
 const GUARD = 'majorityHoldsNewEntry';
 
 export function whyNotCommitted(cluster: AskedCluster, entry: AskedEntry): Answer {
-  const committer = cluster.servers.find((server) => (cluster.view(server)?.commitIndex ?? 0) >= entry.index);
-  if (committer !== undefined && cluster.has(committer, entry))
-    return plainAnswer(`It is committed: ${committer} knows it.`);
+  const committer = cluster.servers
+    .filter((server) => cluster.isRunning(server) && cluster.has(server, entry))
+    .find((server) => (cluster.view(server)?.commitIndex ?? 0) >= entry.index);
+  if (committer !== undefined) return plainAnswer(`It is committed: ${committer} knows it.`);
+  const fate = cluster.fateOf(entry);
+  if (fate === 'committed') return plainAnswer('It is committed, but no running server knows that.');
+  if (fate === 'unknown')
+    return plainAnswer(`The trace does not tell which entry is committed at index ${entry.index}.`);
+  if (fate === 'lost') return whyLost(cluster, entry);
   // A leader that is cut off may still try to commit it.
   const leader = cluster.inRole('leader').find((server) => cluster.has(server, entry));
-  if (leader === undefined) return withoutLeader(cluster, entry, committer ?? null);
+  if (leader === undefined) return withoutLeader(cluster, entry);
   const state = cluster.asked.stateOf(leader);
   if (state === null) return plainAnswer(`The trace does not contain enough of ${leader}.`);
   return answerOf(cluster, entry, state);
 }
 
-/**
- * Answers if no leader has the entry. `committer` is a server that has committed another entry at that index,
- * or null.
- */
-function withoutLeader(cluster: AskedCluster, { index }: AskedEntry, committer: string | null): Answer {
-  if (committer !== null)
-    return plainAnswer(
-      `Another entry is committed at index ${index}, so this one never will be.`,
-      'The leader replaces it as soon as it reaches the servers that still have it.',
-    );
+function whyLost({ asked: { timeline, moment } }: AskedCluster, { index }: AskedEntry): Answer {
+  const reason =
+    index <= timeline.commits.indexAt(moment)
+      ? `Another entry is committed at index ${index}`
+      : 'An entry of a later term is committed before it';
+  return plainAnswer(
+    `${reason}, so this one never will be.`,
+    'The leader replaces it as soon as it reaches the servers that still have it.',
+  );
+}
+
+/** Answers if no leader has the entry. */
+function withoutLeader(cluster: AskedCluster, { index }: AskedEntry): Answer {
   const [leader] = cluster.inRole('leader');
   if (leader === undefined) {
     const unseen = cluster.asked.run.leaderAt(cluster.asked.moment)?.leader;
@@ -110,24 +120,22 @@ const replicaText = (leader: string, isKnown: boolean) =>
   isKnown ? 'has it' : `has it, but ${leader} does not know that yet`;
 
 function absence(cluster: AskedCluster, entry: EntryPosition, leader: string, voter: string): string {
-  if (cluster.has(voter, entry)) return 'is still writing it to its disk';
+  if (!cluster.servers.includes(voter)) return 'is not traced';
+  if (cluster.has(voter, entry))
+    return cluster.isRunning(voter) ? 'is still writing it to its disk' : 'went down while it was writing it';
   const obstacle = cluster.obstacle(leader, voter);
   return obstacle === null ? 'does not have it yet' : `does not have it: it ${obstacle}`;
 }
 
 /** An old entry is committed together with a later one of the leader's own term. @paper §5.4.2 */
-function nextChance({ asked }: AskedCluster, leader: Server, index: number): string {
+function nextChance(cluster: AskedCluster, leader: Server, index: number): string {
   const later = leader.log.find((entry) => entry.index > index && entry.term === leader.currentTerm);
   const together = 'and all entries before it with it';
   if (later === undefined)
     return `The next entry of term ${leader.currentTerm} will be committed by counting, ${together}.`;
-  const replicas = replicasText(
-    supportFor(
-      GUARD,
-      upTo(leader, later.index, () => false),
-    ),
-  );
-  const name = asked.run.entryOf(leader.id, later)?.text ?? `at index ${later.index}`;
+  const asked = upTo(leader, later.index, (voter) => isDurable(cluster, voter, later));
+  const replicas = replicasText(supportFor(GUARD, asked));
+  const name = cluster.asked.run.entryOf(leader.id, later)?.text ?? `at index ${later.index}`;
   return `The later entry ${name} is from term ${leader.currentTerm}, and ${replicas}. A majority commits it, ${together}.`;
 }
 

@@ -52,9 +52,14 @@ function retryText(candidate: string, { currentTerm }: Server, { supporters }: S
 }
 
 function withoutCandidate(cluster: AskedCluster): Answer {
-  const [known] = cluster.servers.filter((server) => cluster.isRunning(server));
-  const configuration = cluster.view(known ?? '')?.configuration;
-  const voters = configuration === undefined ? cluster.servers : configuration.voters;
+  // A server that has just been added knows no members, and one that lags may know former ones.
+  const [known] = cluster.servers
+    .flatMap((server) => cluster.view(server) ?? [])
+    .sort(
+      (one, other) =>
+        (other.lastLogTerm ?? 0) - (one.lastLogTerm ?? 0) || other.lastLogIndex - one.lastLogIndex,
+    );
+  const voters = known?.configuration?.voters ?? cluster.servers;
   const running = voters.filter((voter) => cluster.obstacle(voter, voter) === null);
   const needed = majority(voters as Parameters<typeof majority>[0]);
   const servers = voters.map((server): ServerAnswer => {
@@ -72,8 +77,8 @@ function withoutCandidate(cluster: AskedCluster): Answer {
     return { text: `${barred} ${barOf(cluster, barred)}.`, more: '', servers, rule: 'mayCampaign' };
   const lacksMajority = running.length < needed;
   const text = lacksMajority
-    ? `Only ${running.length} of ${voters.length} servers are up; a leader needs ${needed} votes.`
-    : 'No server has asked for votes yet. The first one does when its election timer expires, or when it finds the leader gone.';
+    ? `Only ${running.length} of ${voters.length} servers can vote; a leader needs ${needed} votes.`
+    : 'No server asks for votes now. One does when its election timer expires, or when it finds the leader gone.';
   return { text, more: '', servers, rule: lacksMajority ? GUARD : null };
 }
 
@@ -102,28 +107,35 @@ function voteOf(cluster: AskedCluster, candidate: Server, { voter, support, isPr
   const answer = (text: string, moment: number | null = null) => ({ server: voter, counts, text, moment });
   if (voter === candidate.id)
     return answer(counts ? 'votes for itself' : 'is still writing its vote to its disk');
-  const request = requestTo(cluster, candidate, voter);
-  const ended = request !== null && isOver(cluster, request);
-  const answered = ended && !request.isLost ? request.endedIn : null;
+  const requests = requestsTo(cluster, candidate, voter);
+  const last = requests.at(-1);
+  // A retry equals the earlier requests, so the arrival of any of them since the last one counts.
+  const arrivals = requests.flatMap((one) =>
+    isOver(cluster, one) && !one.isLost ? (one.endedIn ?? []) : [],
+  );
+  const answered = arrivals.findLast((moment) => moment >= (last?.sentIn ?? 0)) ?? null;
   if (counts) return answer(isPreVote ? 'would vote for it' : 'votes for it', answered);
   if (answered !== null) return answer(responseText(cluster, answered, voter), answered);
   const obstacle = cluster.obstacle(candidate.id, voter);
-  const waiting = ended ? 'did not get the request' : 'has not received the request yet';
+  const waiting =
+    last !== undefined && isOver(cluster, last)
+      ? 'did not get the request'
+      : 'has not received the request yet';
   return answer(obstacle ?? waiting);
 }
 
 const isOver = ({ asked: { moment } }: AskedCluster, { endedIn }: Flight) =>
   endedIn !== null && endedIn <= moment;
 
-/** The last request for a vote in this term. */
-function requestTo({ asked }: AskedCluster, { id, currentTerm }: Server, voter: string): Flight | null {
+/** The requests of the present election or pre-vote. A pre-vote is for the next term. */
+function requestsTo({ asked }: AskedCluster, { id, currentTerm, role }: Server, voter: string): Flight[] {
+  const [type, term] = role.startsWith('preCandidate')
+    ? ['PreVoteRequest', currentTerm + 1]
+    : ['RequestVoteRequest', currentTerm];
   const { timeline, moment } = asked;
   const asks = (flight: Flight) =>
-    flight.from === id &&
-    flight.to === voter &&
-    /^(RequestVote|PreVote)Request$/.test(flight.message.type) &&
-    (flight.message.term ?? 0) >= currentTerm;
-  return timeline.flights.seenBetween(moment - MOMENTS_BACK, moment).findLast(asks) ?? null;
+    flight.from === id && flight.to === voter && flight.message.type === type && flight.message.term === term;
+  return timeline.flights.seenBetween(moment - MOMENTS_BACK, moment).filter(asks);
 }
 
 const MOMENTS_BACK = 2_000;
@@ -132,7 +144,8 @@ const MOMENTS_BACK = 2_000;
  * How the voter responded at this moment, worded as on the timeline: "refuses its vote: n4's log is older".
  */
 function responseText({ asked: { run, timeline } }: AskedCluster, moment: number, voter: string): string {
-  const isGranted = timeline.moment(moment)?.facts?.vote?.isGranted === true;
-  if (isGranted) return 'votes for it, but the response has not arrived';
+  const { facts, message } = timeline.moment(moment) ?? {};
+  const votes = message?.type === 'PreVoteRequest' ? 'would vote' : 'votes';
+  if (facts?.vote?.isGranted === true) return `${votes} for it, but the response has not arrived`;
   return (run.eventAt(moment)?.text ?? 'has not voted').replace(`${voter} `, '');
 }

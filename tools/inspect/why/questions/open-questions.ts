@@ -47,10 +47,9 @@ export function questionText(question: Question): string {
 /** Quotes a plain word, which would otherwise read as part of the sentence: "a", but x=1. */
 const quoted = (text: string) => (/^[^\s=]+$/.test(text) ? `"${text}"` : text);
 
-/** The oldest entry that no server knows to be committed. Commands take precedence over other entries. */
+/** The oldest entry after the committed ones. Commands take precedence over other entries. */
 function openEntry(timeline: Timeline, servers: readonly string[], moment: number): AskedEntry | null {
-  const commitIndexes = servers.map((id) => timeline.snapshotAt(id, moment)?.view?.commitIndex ?? 0);
-  const commitIndex = Math.max(0, ...commitIndexes);
+  const commitIndex = timeline.commits.indexAt(moment);
   const open = servers.flatMap((id) => entriesAfter(timeline.logAt(id, moment), commitIndex));
   const oldest = (entries: readonly TracedEntry[]) =>
     entries.toSorted((one, other) => one.index - other.index || one.term - other.term)[0];

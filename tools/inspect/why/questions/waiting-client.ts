@@ -18,34 +18,40 @@ export function whyNoAnswer(cluster: AskedCluster, asked: Extract<Question, { ki
   const request = run.requests.find((one) => one.arrivedIn === arrivedIn && one.server === server);
   if (request === undefined) return plainAnswer('This request is no longer in the timeline.');
   const { respondedIn } = request;
-  if (!cluster.isRunning(server))
-    return plainAnswer(`${server} is down, so the client must try another server.`);
   if (respondedIn !== null && respondedIn <= moment)
-    return plainAnswer(`${server} has responded to the client.`);
+    return timeline.isRunningAt(server, respondedIn)
+      ? plainAnswer(`${server} has responded to the client.`)
+      : plainAnswer(`${server} went down before it responded, so the client must try again.`);
   if (timeline.isPausedAt(server, moment)) return plainAnswer(`${server} is paused.`);
-  return request.kind === 'read' ? whyNoRead(cluster, server) : whyNotDone(cluster, request);
+  return request.kind === 'read' ? whyNoRead(cluster, request) : whyNotDone(cluster, request);
 }
 
 function whyNotDone(cluster: AskedCluster, { server, index, term, text }: ClientRequest): Answer {
-  if (index === null || term === null) return plainAnswer(`${server} has not finished it yet.`);
   const { commitIndex = 0, lastApplied = 0 } = cluster.view(server) ?? {};
-  if (commitIndex >= index && cluster.has(server, { index, term }) && lastApplied < index)
+  if (index === null || term === null || lastApplied >= index)
+    return plainAnswer(`${server} has not finished it yet.`);
+  if (commitIndex >= index && cluster.has(server, { index, term }))
     return plainAnswer(`${text} is committed. ${server} responds when its state machine has applied it.`);
   const answer = whyNotCommitted(cluster, { index, term, text });
-  return { ...answer, text: `${server} responds when ${text} is committed. ${answer.text}` };
+  const when = cluster.fateOf({ index, term }) === 'committed' ? 'when it learns that' : 'when';
+  return { ...answer, text: `${server} responds ${when} ${text} is committed. ${answer.text}` };
 }
 
-function whyNoRead(cluster: AskedCluster, server: string): Answer {
+function whyNoRead(cluster: AskedCluster, { server, arrivedIn }: ClientRequest): Answer {
   const state = cluster.asked.stateOf(server);
-  const [read] = state?.pendingReads ?? [];
-  if (state === null || read === undefined) return plainAnswer(`${server} has not handled the read yet.`);
-  const isConfirmed = guardHolds(GUARD, { ...state, lastApplied: read.readIndex });
+  if (state === null) return plainAnswer(`The trace does not contain enough of ${server}.`);
+  const [arrived] = cluster.asked.timeline.moment(arrivedIn)?.facts?.requests ?? [];
+  const read = state.pendingReads.find(({ token }) => token === arrived?.token);
+  if (read === undefined) return plainAnswer(`${server} has not handled the read yet.`);
+  // With only this read, and its index applied, only the confirmation can make the guard false.
+  const asIfApplied: Server = { ...state, pendingReads: [read], lastApplied: read.readIndex };
+  const isConfirmed = guardHolds(GUARD, asIfApplied);
   if (isConfirmed)
     return {
       ...plainAnswer(`${server} must first apply its log up to entry ${read.readIndex}.`),
       rule: GUARD,
     };
-  const support = supportFor(GUARD, asIfApplied(state));
+  const support = supportFor(GUARD, asIfApplied);
   return {
     text:
       `${server} responds when a majority has confirmed its leadership (ReadIndex): ` +
@@ -53,18 +59,11 @@ function whyNoRead(cluster: AskedCluster, server: string): Answer {
     more: 'Another server could lead a newer term, and have newer values.',
     servers: allVoters(state.configuration).map((voter) => {
       const counts = support.supporters.has(voter);
-      const text = counts ? 'confirms it' : (cluster.obstacle(server, voter) ?? 'has not responded yet');
+      const waits =
+        voter === server ? 'first waits for an earlier read to be confirmed' : 'has not confirmed it yet';
+      const text = counts ? 'confirms it' : (cluster.obstacle(server, voter) ?? waits);
       return { server: voter, counts, text, moment: null };
     }),
     rule: GUARD,
   };
-}
-
-/**
- * The state with all pending read indexes applied, so that only the confirmation of leadership can make the
- * guard false.
- */
-function asIfApplied(state: Server): Server {
-  const last = state.pendingReads.at(-1)?.readIndex ?? state.lastApplied;
-  return { ...state, lastApplied: last };
 }

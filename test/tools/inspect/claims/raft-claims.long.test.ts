@@ -1,0 +1,3 @@
+/** Compares more runs. */
+
+import './raft-claims.system.test.ts';

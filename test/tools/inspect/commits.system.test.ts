@@ -1,0 +1,35 @@
+/** What is known about commits if the timeline lacks the beginning of a run. */
+
+import { expect, test } from 'vitest';
+import type { KnownView } from '../../../tools/inspect/protocol/inspection.ts';
+import { Commits } from '../../../tools/inspect/timeline/commits.ts';
+
+/** A server whose log is compacted up to its commit index. */
+const compactedTo = (index: number, term: number) =>
+  ({ commitIndex: index, logStart: { index, term } }) as unknown as KnownView;
+
+test('the fate of an entry is unknown if only a snapshot of a later term covers it (§7)', () => {
+  const commits = new Commits();
+
+  commits.follow('n1', compactedTo(3, 2), null, 0);
+
+  const fateOf = (index: number, term: number) => commits.fateAt({ index, term }, 0);
+  expect([fateOf(2, 1), fateOf(2, 2), fateOf(3, 1), fateOf(4, 2)]).toEqual([
+    'unknown',
+    'committed',
+    'lost',
+    'open',
+  ]);
+});
+
+test('an entry of another term does not become committed when old moments are dropped', () => {
+  const commits = new Commits();
+  for (const index of [3, 4, 5]) commits.follow('n1', compactedTo(index, 2), null, index);
+
+  commits.forgetBefore(5);
+
+  expect([commits.momentOf({ index: 3, term: 2 }), commits.momentOf({ index: 3, term: 1 })]).toEqual([
+    4,
+    null,
+  ]);
+});

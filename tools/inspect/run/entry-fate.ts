@@ -1,0 +1,45 @@
+/** Compares the logs of one moment: who has an entry, and which entries a leader may overwrite. */
+
+import type { EntryPosition } from '../timeline/commits.ts';
+import type { Timeline } from '../timeline/timeline.ts';
+import { entryAt, type TracedEntry } from '../timeline/traced-log.ts';
+
+/**
+ * Equal index and term mean equal entries. Up to its commit index, a server has exactly the committed
+ * entries, also those that it has compacted. @paper §5.3, §7
+ */
+export function hasEntry(timeline: Timeline, moment: number, server: string, entry: EntryPosition): boolean {
+  const isOpen = entry.index > (timeline.snapshotAt(server, moment)?.view?.commitIndex ?? 0);
+  if (isOpen) return entryAt(timeline.logAt(server, moment), entry.index)?.term === entry.term;
+  return timeline.commits.fateAt(entry, moment) === 'committed';
+}
+
+/** The servers that have this entry, including those that are down. */
+export const holdersOf = (timeline: Timeline, moment: number, entry: EntryPosition): readonly string[] =>
+  timeline.actorsAt(moment).flatMap(({ id }) => (hasEntry(timeline, moment, id, entry) ? [id] : []));
+
+/**
+ * Describes the server's entries that the leader lacks: 'only on n2: n4 can overwrite it'. Empty if there are
+ * none.
+ */
+export function noteOnEntries(timeline: Timeline, moment: number, server: string, leader: string): string {
+  const [own, leading] = [server, leader].map((id) => timeline.snapshotAt(id, moment)?.view);
+  if (own == null || leading == null || leading.currentTerm < own.currentTerm) return '';
+  const isMissing = (entry: TracedEntry) =>
+    !hasEntry(timeline, moment, leader, entry) && timeline.commits.fateAt(entry, moment) !== 'unknown';
+  const missing: TracedEntry[] = [];
+  for (let entry = timeline.logAt(server, moment); entry !== null && isMissing(entry); entry = entry.previous)
+    missing.push(entry);
+  const oldest = missing.at(-1);
+  if (oldest === undefined) return '';
+  // Another leader could still preserve them, unless this leader's entries at those indexes are committed.
+  const verb = leading.commitIndex >= oldest.index ? 'will' : 'can';
+  const them = missing.length === 1 ? 'it' : 'them';
+  return [
+    // Whoever has a later one of these entries also has the oldest.
+    holdersOf(timeline, moment, oldest).length === 1 ? [`only on ${server}`] : [],
+    leading.lastLogIndex >= oldest.index ? [`${leader} ${verb} overwrite ${them}`] : [],
+  ]
+    .flat()
+    .join(': ');
+}

@@ -21,6 +21,7 @@ const isWrite = ({ grpc_method = '' }: Readonly<Record<string, string>>) => WRIT
 interface LogEnd {
   readonly timeMs: number;
   readonly index: number;
+  readonly term: number;
 }
 
 export interface Poll {
@@ -147,7 +148,10 @@ export class Sampler {
   #noteLog({ timeMs, members, leader }: ClusterStatus, responses: ReadonlyMap<string, MemberResponse>): void {
     const id = members.find(({ name }) => name === leader)?.id ?? '';
     const index = numberIn(responses.get(id)?.metrics ?? new Map(), 'raftchart_last_log_index');
-    if (index !== null) this.#logEnds.push({ timeMs, index });
+    const term = responses.get(id)?.term ?? 0;
+    // A new leader does not know yet what its followers have, which is no lag of theirs.
+    if (index !== null)
+      this.#logEnds = [...this.#logEnds.filter((end) => end.term === term), { timeMs, index, term }];
     this.#logEnds = this.#logEnds.filter((end) => timeMs - end.timeMs < REMEMBERED_MS);
   }
 

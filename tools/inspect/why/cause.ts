@@ -88,7 +88,13 @@ export class CauseIndex {
     if (event.type === 'EntriesApplied') return lastEffect(server, earlier(), 'application', isApply);
     if (environmentEvents.has(event.type)) return { kind: 'environment' };
     if (typeof event.from !== 'string') return { kind: 'request' };
-    return lastEffect(event.from, this.#sentBefore(event.from, stored), 'message', sends(server, event));
+    const sender = event.from;
+    const sentWith = (fits: (effect: TracedEffect) => boolean) =>
+      lastEffect(sender, this.#sentBefore(sender, stored), 'message', fits);
+    // The key leaves out fields that an older codec drops, but they tell apart messages in flight together.
+    const isSent = sends(server, event);
+    const exact = sentWith((effect) => isSent(effect) && agrees(effect[2] as Fields, event));
+    return exact === unknown ? sentWith(isSent) : exact;
   }
 
   /** From the nearest cause back to the first, with at most `limit` causes. Excludes the step itself. */
@@ -151,6 +157,11 @@ const startsTimer =
  * cause.
  */
 const isApply = ([type]: TracedEffect) => type === 'apply';
+
+const agrees = (sent: Fields, arrived: Fields) =>
+  Object.entries(sent).every(
+    ([name, value]) => typeof value === 'object' || (arrived[name] ?? value) === value,
+  );
 
 /** Matches the effect whose completion this event reports. */
 function requestsWrite(event: { readonly type: string } & Fields): (effect: TracedEffect) => boolean {

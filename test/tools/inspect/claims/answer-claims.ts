@@ -205,10 +205,11 @@ function aboutVote(truth: Truth, candidate: string, voter: string, counts: boole
   ];
 }
 
-/** What has become of the first request of the step at this moment. */
+/** What has become of the last request of the step at this moment. */
 function requestAt({ steps, running }: Truth, moment: number) {
   const arrival = steps.find((step) => step.moment === moment) as TrueStep;
-  const { token } = arrival.event as { readonly token: number };
+  const { token: first, commands = [0] } = arrival.event as { token: number; commands?: readonly unknown[] };
+  const token = first + commands.length - 1;
   const later = steps.filter((step) => step.server === arrival.server && step.moment >= moment);
   const responses = later.flatMap(({ calls }) =>
     calls.flatMap(({ type, given }) => (type === 'answer' ? (given[0] as Response) : [])),
@@ -228,8 +229,8 @@ function aboutClient(truth: Truth, server: string, arrivedIn: number): Claims {
     [/\w+ is paused\./, () => isWaiting && !truth.awake.includes(server)],
   ];
   const saved = arrival.calls.find(({ type }) => type === 'saveEntries')?.given[0] as Position[] | undefined;
-  if (saved?.[0] !== undefined) {
-    const entry = saved[0];
+  const entry = saved?.at(-1);
+  if (entry !== undefined) {
     const { sentences, row } = aboutEntry(truth, entry);
     const own: readonly Claim[] = [
       [

@@ -15,7 +15,8 @@ const GUARD = 'oldestReadIsReady';
 export function whyNoAnswer(cluster: AskedCluster, asked: Extract<Question, { kind: 'client' }>): Answer {
   const { run, moment, timeline } = cluster.asked;
   const { server, arrivedIn } = asked;
-  const request = run.requests.find((one) => one.arrivedIn === arrivedIn && one.server === server);
+  // Of the commands that arrived together, the last one waits longest.
+  const request = run.requests.findLast((one) => one.arrivedIn === arrivedIn && one.server === server);
   if (request === undefined) return plainAnswer('This request is no longer in the timeline.');
   const { respondedIn } = request;
   if (respondedIn !== null && respondedIn <= moment)

@@ -149,10 +149,9 @@ export class Sampler {
     const id = members.find(({ name }) => name === leader)?.id ?? '';
     const index = numberIn(responses.get(id)?.metrics ?? new Map(), 'raftchart_last_log_index');
     const term = responses.get(id)?.term ?? 0;
-    // A new leader does not know yet what its followers have, which is no lag of theirs.
-    if (index !== null)
-      this.#logEnds = [...this.#logEnds.filter((end) => end.term === term), { timeMs, index, term }];
-    this.#logEnds = this.#logEnds.filter((end) => timeMs - end.timeMs < REMEMBERED_MS);
+    // Lag counts only while one leader responds: a new or stalled leader is no fault of its followers.
+    this.#logEnds = this.#logEnds.filter((end) => end.term === term && timeMs - end.timeMs < REMEMBERED_MS);
+    if (index !== null) this.#logEnds.push({ timeMs, index, term });
   }
 
   /** The member's replication lag as a time. Null for the leader itself, and if no leader responds. */

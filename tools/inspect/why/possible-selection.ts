@@ -1,6 +1,6 @@
 /**
  * Decides whether a selection of transitions may have led an XState machine to its next state. It says no
- * only if that is certain: a step goes on with eventless transitions and raised events, which are not reported.
+ * only if that is certain: a step goes on with eventless transitions and raised events, unreported.
  */
 
 import type { StateOutline, TransitionOutline } from '../protocol/machine-outline.ts';

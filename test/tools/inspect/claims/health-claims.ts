@@ -66,10 +66,16 @@ export class PolledHealth {
         (truth.state(whom).followers.get(id as NodeId)?.matchIndex ?? Infinity) < logStart.index + log.length
       );
     };
+    // Only the leader knows the lag, so it must have responded to these polls.
     const hasLed = (id: string) =>
       this.#truths
         .slice(-LAG_POLLS)
-        .every((one) => one.state(id).role.startsWith('leader') && one.state(id).currentTerm === termOf(id));
+        .every(
+          (one) =>
+            one.awake.includes(id) &&
+            one.state(id).role.startsWith('leader') &&
+            one.state(id).currentTerm === termOf(id),
+        );
     const isHealthy = () =>
       leader !== undefined &&
       ids.every((id) => follows(id, leader)) &&

@@ -64,9 +64,10 @@ class Page {
     for (const step of truth.steps.slice(-1)) checkTransitions(step, explainer);
   }
 
-  /** A question stays on the page while the run goes on, so it need not be open. */
+  /** A question stays on the page while the run goes on, so its entry may be in no log any more. */
   #questions(truth: Truth, moment: number): readonly Question[] {
-    const entries = truth.ids.flatMap((id) => truth.state(id).log);
+    const entries = truth.steps.flatMap(({ after }) => after.log.slice(-2));
+    entries.push(...truth.ids.flatMap((id) => truth.state(id).log));
     const distinct = new Map(entries.map((entry) => [`${entry.index}@${entry.term}`, entry]));
     const requests = this.#run.requests.filter(({ arrivedIn }) => arrivedIn <= moment).slice(-4);
     return [

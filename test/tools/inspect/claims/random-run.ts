@@ -1,4 +1,4 @@
-/** A simulation with random faults. It records the truth from the servers themselves, not from their trace. */
+/** A simulation with random faults. It records the truth from the servers, not from their trace. */
 
 import type { Server, StepEffects, Timeout } from '../../../../generated/server/role.ts';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
@@ -74,14 +74,18 @@ export class RandomRun {
       ),
     ];
     const put = `propose ${id} "k=${this.playground.commands.length}"`;
+    const partition = `partition ${side.join(' ')} | ${ids.filter((one) => !side.includes(one)).join(' ')}`;
     const whenAwake = [
       ...[put, put, put, `${put} "more"`, `read ${id}`, `read ${id}`, `snapshot ${id}`, `snapshot ${id}`],
       ...[`crash ${id}`, `crash ${id} losing unsynced`, `pause ${id}`, `elect ${id}`],
-      `partition ${side.join(' ')} | ${ids.filter((one) => !side.includes(one)).join(' ')}`,
+      partition,
+      // A leader that is cut off appends an entry that the others will replace.
+      `${partition};${put}`,
       `cut ${id}->${random.pick(ids.filter((one) => one !== id))}`,
       ...['heal', 'heal', this.#cluster.get(id).machineLags ? `applied ${id}` : `lag ${id}`],
     ];
-    this.playground.perform(isPaused ? `resume ${id}` : isRunning ? random.pick(whenAwake) : `restart ${id}`);
+    const commands = isPaused ? `resume ${id}` : isRunning ? random.pick(whenAwake) : `restart ${id}`;
+    for (const command of commands.split(';')) this.playground.perform(command);
   }
 
   #publish(one: TracedMoment): void {

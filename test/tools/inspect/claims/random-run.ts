@@ -30,7 +30,9 @@ export class RandomRun {
     this.random = new SeededRandom(seed, 'claims');
     this.playground = new Playground({ seed, core: this.#core(), onMoment: (one) => this.#publish(one) });
     const ids = this.random.pick(['n1 n2 n3', 'n1 n2 n3', 'n1 n2 n3 n4 n5']);
-    const limits = this.random.pick(['', ' compacting 3 keeping 1', ' batching 1', ' pieces 8']);
+    const limits =
+      this.random.pick(['', ' compacting 2', ' compacting 3 keeping 1']) +
+      this.random.pick(['', ' batching 1', ' pieces 8']);
     this.playground.perform(`cluster ${ids}${limits}`);
     // A condition is the playground's way to look at its cluster.
     const keep = (cluster: ScenarioCluster) => {
@@ -80,7 +82,7 @@ export class RandomRun {
       ...[`crash ${id}`, `crash ${id} losing unsynced`, `pause ${id}`, `elect ${id}`],
       partition,
       // A leader that is cut off appends an entry that the others will replace.
-      `${partition};${put}`,
+      ...Array.from({ length: 3 }, () => `${partition};${put}`),
       `cut ${id}->${random.pick(ids.filter((one) => one !== id))}`,
       ...['heal', 'heal', this.#cluster.get(id).machineLags ? `applied ${id}` : `lag ${id}`],
     ];

@@ -5,6 +5,7 @@
  */
 
 import { visibleText } from '../../../runtime/base/visible-text.ts';
+import type { EntryPosition } from '../timeline/commits.ts';
 import type { Flight } from '../timeline/flights.ts';
 import type { Moment } from '../timeline/moment.ts';
 import { activePaths, type Snapshot } from '../timeline/moment.ts';
@@ -27,7 +28,6 @@ import type {
   Weight,
 } from './what-happened.ts';
 
-type EntryPosition = Pick<LoggedEntry, 'index' | 'term'>;
 type OwnRequestState = Pick<ClientRequest, 'server' | 'text' | 'respondedIn'>;
 
 export class RunHistory {
@@ -76,7 +76,7 @@ export class RunHistory {
 
   /** The moment at which a leader committed the entry, or null. Other servers learn of the commit later. */
   commitOf(entry: EntryPosition): number | null {
-    return this.#recorder.commits.momentOf(entry);
+    return this.#timeline.commits.momentOf(entry);
   }
 
   /** The moments at which the server received a heartbeat without entries. */

@@ -77,7 +77,7 @@ export function saveMayBegin(state: ServerState, announcedIndex: number, waited:
  */
 export function followerNeedsThisLeader({ followers, configuration }: ServerState, id: NodeId): boolean {
   const { voters, futureVoters } = configuration;
-  if (futureVoters.includes(id)) return true;
+  if (futureVoters.includes(id)) return followers.has(id);
   return followers.get(id)?.isCaughtUp === false && voters.length + futureVoters.length > 1;
 }
 

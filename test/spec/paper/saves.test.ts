@@ -1,8 +1,14 @@
 /** A server does not lead during a long save of its state machine, if another one can. */
 
 import { describe, expect, test } from 'vitest';
-import { defersCommands, saveMayBegin, saveShouldWait } from '../../../spec/rules/saves.ts';
-import { accepted, appendEntries, entriesApplied, timeoutNow } from './events.ts';
+import {
+  defersCommands,
+  followerNeedsThisLeader,
+  saveMayBegin,
+  saveShouldWait,
+} from '../../../spec/rules/saves.ts';
+import type { NodeId } from '../../../spec/vocabulary.ts';
+import { accepted, appendEntries, entriesApplied, reconfiguration, timeoutNow } from './events.ts';
 import { candidate, follower, type Given, leader, preCandidate } from './server-fixture.ts';
 
 const short = { type: 'SaveStageChanged', stage: 'short' } as const;
@@ -83,6 +89,15 @@ describe('a leader', () => {
     const server = leading('behind', 'starting').step({ type: 'CompactionRequested' }).step(long);
 
     expect(server.server.transfer).toMatchObject({ target: 'n3' });
+  });
+
+  test('keeps its files for a future voter only while it leads (thesis §4.2.1)', () => {
+    const server = leading('ready', 'ready').step(reconfiguration(7, 'addFutureVoter n4'));
+    const whileLeading = followerNeedsThisLeader(server.server, 'n4' as NodeId);
+
+    server.step(appendEntries({ term: 9 }));
+
+    expect([whileLeading, followerNeedsThisLeader(server.server, 'n4' as NodeId)]).toEqual([true, false]);
   });
 
   test('lets a save wait only while no other voter is ready (thesis §5.2)', () => {

@@ -82,7 +82,10 @@ export class Limits {
   constructor(db: DatabaseSync) {
     Object(db).limits.length = MAX_BYTES;
     db.function('raft_step', { varargs: true }, (...lengths) => this.#step(lengths));
-    db.function('raft_json', (text) => this.#step([Buffer.byteLength(String(text))]) && text);
+    db.function('raft_json', { useBigIntArguments: true }, (value) => {
+      this.#step([Buffer.byteLength(String(value))]);
+      return value;
+    });
     // SQLite tests only deterministic conditions while it builds an automatic index.
     db.function('raft_row', { deterministic: true, useBigIntArguments: true }, (_rowid) => this.#step([]));
   }

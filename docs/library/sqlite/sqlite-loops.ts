@@ -200,11 +200,10 @@ class CountedStatement {
     // As text, 1 and 1.0 would be distinct, and a collation would be lost.
     if (first(parameters).word === 'DISTINCT')
       throw new Error('Refused: DISTINCT in a JSON aggregate. Use SELECT DISTINCT in a subquery.');
-    const value = parameters.slice(
-      parameters.findLastIndex(({ word }) => word === ',' || word === 'ALL') + 1,
-    );
-    this.insert(first(value).start, 'json(raft_json(json_quote(');
-    this.insert(last(value).end, ')))');
+    const all = first(parameters).word === 'ALL' ? parameters.slice(1) : parameters;
+    const comma = all.findIndex(({ word }) => word === ',');
+    if (comma !== -1) this.#wrap('raft_json(', all.slice(0, comma), ')');
+    this.#wrap('json(raft_json(json_quote(', all.slice(comma + 1), ')))');
   }
 
   /** Keeps the name of a result column with additions. Without an alias, its text would be its name. */
@@ -219,6 +218,11 @@ class CountedStatement {
     const sorted = [...this.#insertions].sort(([left], [right]) => left - right);
     const pieces = sorted.map(([end, addition], at) => this.#text.slice(sorted[at - 1]?.[0], end) + addition);
     return pieces.join('') + this.#text.slice(sorted.at(-1)?.[0]);
+  }
+
+  #wrap(before: string, tokens: Token[], after: string): void {
+    this.insert(first(tokens).start, before);
+    this.insert(last(tokens).end, after);
   }
 
   /** The step comes first, so that it also counts the rows which the condition rejects. */

@@ -131,6 +131,7 @@ it('a JSON aggregate has the result and the name that it has in a plain SQLite',
     `json_group_array(${value}) OVER (ORDER BY id ROWS 2 PRECEDING)`,
     `json_array(json_group_object('k' || id, ${value}))`,
     `hex("jsonb_group_array"(${value}))`,
+    `hex(json_group_object(${value}, id))`,
   ]);
 
   for (const text of calls.map((call) => `SELECT ${call} FROM t`))
@@ -186,6 +187,7 @@ it.each([
   [`${ENDLESS} INSERT INTO words SELECT printf('%10000d', i), 1 FROM r LIMIT 100`],
   ['UPDATE plain SET x = zeroblob(10000)'],
   ["SELECT length(json_group_array(printf('%10000d', x))) FROM plain"],
+  ["SELECT length(json_group_object(printf('%10000d', x), 1)) FROM plain"],
   ["SELECT length(jsonb_group_object('k', printf('%10000d', x))) FROM plain"],
   [
     'CREATE TRIGGER t AFTER DELETE ON plain BEGIN INSERT INTO Sink VALUES (zeroblob(10000)); END',

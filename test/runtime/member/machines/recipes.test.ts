@@ -208,6 +208,34 @@ describe('the nightly job', () => {
 
     expect(runs).toEqual([1, 2, 2, 3, 3, 4]);
   });
+
+  it('runs a night again if a restore has undone it while the process kept running', async () => {
+    const restore = ({ done }: { done: Map<string, string> }, night: string) => void done.set('bills', night);
+    const restorable = raftchart.defineMachine({
+      ...Object(nights),
+      commands: { ...nights.commands, restore },
+    });
+    const cluster = await clusterOf(Object(restorable));
+    const { commands, state } = Object(openMachine(cluster, restorable));
+    const schedule = {
+      name: 'bills',
+      hour: (new Date().getUTCHours() + 12) % 24,
+      timeZone: 'UTC',
+      pollMs: 5,
+    };
+    const latest = latestNight(Date.now(), schedule);
+    const work = vi.fn(async () => {});
+    const job = everyNight(await cluster.leader(), schedule, work);
+
+    for (const _ of [1, 2]) {
+      await commands.restore(new Date(Date.parse(latest) - DAY_MS).toISOString().slice(0, 10));
+      await eventually('the night is done', async () => (await state.done.get('bills')) === latest);
+    }
+    await cluster.close();
+    await job;
+
+    expect(work).toHaveBeenCalledTimes(2);
+  });
 });
 
 describe('the secondary index', () => {

@@ -3,7 +3,7 @@
  * Node's own modules are not instances of the global `Error` and `Uint8Array`.
  */
 
-export { isBytes } from '../../generated/messages/field-checks.ts';
+export { isBytes } from '../../generated/messages/is-bytes.ts';
 
 /** The type of a value in one word: 'String', 'Null', 'Uint16Array'. */
 export function kindOf(value: unknown): string {

@@ -60,20 +60,6 @@ const noOptionChecks: Plugin = {
   },
 };
 
-/**
- * The first download needs only `isBytes` of the message checks. A module is bundled with its imports, and
- * with all exports that any chunk uses, so that function comes from a copy without imports.
- */
-const separateIsBytes: Plugin = {
-  name: 'separate-is-bytes',
-  enforce: 'pre',
-  transform: {
-    filter: { id: /\/value-kinds\.ts$|\/field-checks\.ts\?copy$/ },
-    handler: (code, id) =>
-      id.endsWith('?copy') ? code.replace(/^import .*/gm, '') : code.replace('field-checks.ts', '$&?copy'),
-  },
-};
-
 /** Vite would only warn, and bundle whatever imports such a module, which may be the whole generator. */
 const noNodeModules: Plugin = {
   name: 'no-node-modules',
@@ -99,7 +85,7 @@ export async function buildPage(outDir: string): Promise<void> {
     base: './',
     logLevel: 'warn',
     mode: 'production',
-    plugins: [onlyStateChecks, noOptionChecks, separateIsBytes, noNodeModules],
+    plugins: [onlyStateChecks, noOptionChecks, noNodeModules],
     // The trace worker imports the reader for each format on demand.
     worker: { format: 'es' },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },

@@ -21,7 +21,15 @@ import {
 import { readMessageShapes } from './read-message-shapes.ts';
 
 /** Files that do not depend on the messages. They are copied from the folder templates/. */
-const TEMPLATES = ['message-refusal', 'utf8', 'byte-writer', 'byte-reader', 'sealer', 'field-checks'];
+const TEMPLATES = [
+  'message-refusal',
+  'utf8',
+  'byte-writer',
+  'byte-reader',
+  'sealer',
+  'is-bytes',
+  'field-checks',
+];
 
 /** Throws ChartRefused if a message cannot be encoded. */
 export function emitCodec(source: SpecSource): readonly GeneratedFile[] {

@@ -3,6 +3,7 @@
  * valid.
  */
 
+import { isBytes } from './is-bytes.ts';
 import { type MessageRefusal, type RefusalReason, refusedWithin } from './message-refusal.ts';
 import { isWellFormedText, utf8Length } from './utf8.ts';
 
@@ -55,11 +56,6 @@ export function refuseText(
   if (byteLength > maxBytes) return refuse('tooLong', field, `More than ${maxBytes} bytes.`);
   if (byteLength < minBytes) return refuse('outOfRange', field, `Fewer than ${minBytes} bytes.`);
   return isWellFormedText(value) ? null : refuse('invalidText', field, 'A surrogate stands alone.');
-}
-
-/** Unlike instanceof, it also accepts the arrays of another realm, such as a Buffer under Jest. */
-export function isBytes(value: unknown): value is Uint8Array {
-  return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
 }
 
 export function refuseBytes(value: unknown, field: string, maxBytes: number): MessageRefusal | null {

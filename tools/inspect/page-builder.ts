@@ -9,6 +9,9 @@ const LOADED_LATER =
   'played-tour|situation|(live-)?suggestion|' +
   '(event|state)-fields|node/|tour|guide|task|script-lines|machines|messages/|.*branches|rules/well-formed|state.ts|.*svg|.*raw';
 
+/** The modules of timeline/ that the first render does not need. */
+const LATER_IN_TIMELINE = 'time-scale|moment|last-step|repeated-messages';
+
 /** The modules of page/ that the first render needs. */
 const FIRST_PAGE_MODULES =
   'app|button|top-bar|sources/(open|simulation)|view-state|controls/(perform|cut-off|marked)|playback|' +
@@ -24,7 +27,7 @@ const groups = [
   },
   {
     name: 'page',
-    test: new RegExp(`preact|inspect/(timeline/(?!time-scale|moment)|page/(${FIRST_PAGE_MODULES}))`),
+    test: new RegExp(`preact|inspect/(timeline/(?!${LATER_IN_TIMELINE})|page/(${FIRST_PAGE_MODULES}))`),
   },
 ];
 

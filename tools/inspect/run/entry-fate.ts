@@ -1,8 +1,40 @@
 /** Compares the logs of one moment: who has an entry, and which entries a leader may overwrite. */
 
-import type { EntryPosition } from '../timeline/commits.ts';
+import type { Commits, EntryPosition } from '../timeline/commits.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { entryAt, type TracedEntry } from '../timeline/traced-log.ts';
+
+/**
+ * `lost`: it conflicts with a committed entry, so it never will be committed. `unknown`: its index is
+ * committed, but was compacted before the trace began.
+ */
+export type Fate = 'committed' | 'open' | 'lost' | 'unknown';
+
+export function fateAt(commits: Commits, entry: EntryPosition, moment: number): Fate {
+  if ((commits.momentOf(entry) ?? Number.POSITIVE_INFINITY) <= moment) return 'committed';
+  // Terms never decrease along a log.
+  for (const { term, firstIndex, lastIndex } of commits.rangesAt(moment)) {
+    if (term < entry.term && lastIndex >= entry.index) return 'lost';
+    if (term > entry.term && firstIndex <= entry.index) return 'lost';
+  }
+  return entry.index <= commits.indexAt(moment) ? 'unknown' : 'open';
+}
+
+const fateWords: Readonly<Record<Fate, string>> = {
+  committed: 'committed',
+  open: 'not committed',
+  lost: 'not committed, and never will be',
+  unknown: 'not known to be committed',
+};
+
+/** How to describe an entry of a log. It is alone if it is not committed, and no running server has it. */
+export function markAt(timeline: Timeline, moment: number, entry: EntryPosition) {
+  const fate = fateAt(timeline.commits, entry, moment);
+  const isAlone =
+    fate !== 'committed' &&
+    !holdersOf(timeline, moment, entry).some((id) => timeline.isRunningAt(id, moment));
+  return { fate, isAlone, words: `, ${fateWords[fate]}` };
+}
 
 /**
  * Equal index and term mean equal entries. Up to its commit index, a server has exactly the committed
@@ -11,7 +43,7 @@ import { entryAt, type TracedEntry } from '../timeline/traced-log.ts';
 export function hasEntry(timeline: Timeline, moment: number, server: string, entry: EntryPosition): boolean {
   const isOpen = entry.index > (timeline.snapshotAt(server, moment)?.view?.commitIndex ?? 0);
   if (isOpen) return entryAt(timeline.logAt(server, moment), entry.index)?.term === entry.term;
-  return timeline.commits.fateAt(entry, moment) === 'committed';
+  return fateAt(timeline.commits, entry, moment) === 'committed';
 }
 
 /** The servers that have this entry, including those that are down. */
@@ -26,7 +58,7 @@ export function noteOnEntries(timeline: Timeline, moment: number, server: string
   const [own, leading] = [server, leader].map((id) => timeline.snapshotAt(id, moment)?.view);
   if (own == null || leading == null || leading.currentTerm < own.currentTerm) return '';
   const isMissing = (entry: TracedEntry) =>
-    !hasEntry(timeline, moment, leader, entry) && timeline.commits.fateAt(entry, moment) !== 'unknown';
+    !hasEntry(timeline, moment, leader, entry) && fateAt(timeline.commits, entry, moment) !== 'unknown';
   const missing: TracedEntry[] = [];
   for (let entry = timeline.logAt(server, moment); entry !== null && isMissing(entry); entry = entry.previous)
     missing.push(entry);

@@ -13,12 +13,6 @@ export interface EntryPosition {
   readonly term: number;
 }
 
-/**
- * `lost`: it conflicts with a committed entry, so it never will be committed. `unknown`: its index is
- * committed, but was compacted before the trace began.
- */
-export type Fate = 'committed' | 'open' | 'lost' | 'unknown';
-
 /** One leader appended all entries of a term, so each is committed with any later one. @paper §5.3 */
 interface CommittedTerm {
   /** The lowest index that is known to have this term. */
@@ -53,20 +47,17 @@ export class Commits {
     return advances[firstFrom(advances, index, (advance) => advance.index)]?.moment ?? null;
   }
 
-  /** The highest committed index. */
-  indexAt(moment: number): number {
-    return [...this.#terms.values()].reduce((index, term) => Math.max(index, lastIndexAt(term, moment)), 0);
+  /** The range of indexes that is known to be committed in each term. */
+  rangesAt(moment: number) {
+    return [...this.#terms].flatMap(([term, { firstIndex, advances }]) => {
+      const last = advances[firstFrom(advances, moment + 1, (advance) => advance.moment) - 1];
+      return last === undefined ? [] : [{ term, firstIndex, lastIndex: last.index }];
+    });
   }
 
-  fateAt(entry: EntryPosition, moment: number): Fate {
-    if ((this.momentOf(entry) ?? Number.POSITIVE_INFINITY) <= moment) return 'committed';
-    // Terms never decrease along a log.
-    for (const [term, committed] of this.#terms) {
-      const lastIndex = lastIndexAt(committed, moment);
-      if (term < entry.term && lastIndex >= entry.index) return 'lost';
-      if (term > entry.term && lastIndex > 0 && committed.firstIndex <= entry.index) return 'lost';
-    }
-    return entry.index <= this.indexAt(moment) ? 'unknown' : 'open';
+  /** The highest committed index. */
+  indexAt(moment: number): number {
+    return this.rangesAt(moment).reduce((index, { lastIndex }) => Math.max(index, lastIndex), 0);
   }
 
   /** Keeps the last earlier advance of each term, which stands for all before it. */
@@ -81,7 +72,3 @@ export class Commits {
     if (index > (committed.advances.at(-1)?.index ?? 0)) committed.advances.push({ index, moment });
   }
 }
-
-/** 0 if no entry of the term is committed at that moment. */
-const lastIndexAt = ({ advances }: CommittedTerm, moment: number) =>
-  advances[firstFrom(advances, moment + 1, (advance) => advance.moment) - 1]?.index ?? 0;

@@ -1,6 +1,6 @@
 /** Compares the marks of the entries, and the notes beside the logs, with the truth. */
 
-import { holdersOf, noteOnEntries } from '../../../../tools/inspect/run/entry-fate.ts';
+import { holdersOf, markAt, noteOnEntries } from '../../../../tools/inspect/run/entry-fate.ts';
 import type { RunHistory } from '../../../../tools/inspect/run/run-history.ts';
 import type { Timeline } from '../../../../tools/inspect/timeline/timeline.ts';
 import { check, checkText, type Truth } from './truth.ts';
@@ -11,9 +11,11 @@ export function checkMarks(truth: Truth, timeline: Timeline, run: RunHistory, mo
   for (const id of truth.ids) {
     for (const entry of truth.state(id).log) {
       const name = `${entry.index}@${entry.term} of ${id}`;
-      const fate = timeline.commits.fateAt(entry, moment);
+      const { fate, isAlone } = markAt(timeline, moment, entry);
       const trueFate = truth.isCommitted(entry) ? 'committed' : truth.isLost(entry) ? 'lost' : 'open';
       check(fate === trueFate, `${name} is ${fate}`);
+      const isHeld = truth.isCommitted(entry) || truth.running.some((one) => truth.has(one, entry));
+      check(isAlone !== isHeld, `the dashes of ${name}`);
       const isFilled = (run.commitOf(entry) ?? Number.POSITIVE_INFINITY) <= moment;
       check(isFilled === truth.isCommitted(entry), `the timeline's mark of ${name}`);
       const holders = holdersOf(timeline, moment, entry).join();

@@ -2,17 +2,18 @@
 
 import './logs.css';
 import { computed } from '@preact/signals';
-import { holdersOf, noteOnEntries } from '../../run/entry-fate.ts';
 import { entryText, isServerCommand } from '../../run/entry-text.ts';
-import type { Fate } from '../../timeline/commits.ts';
 import { entryAt, type TracedEntry } from '../../timeline/traced-log.ts';
 import { pixels } from '../lanes/pixels.ts';
+import { lazy } from '../lazy-component.tsx';
 import { termStyle } from '../palette.ts';
 import { actorInView, timeline } from '../view-state.ts';
-import { ask } from '../why/asked-question.ts';
 import { cluster, roleWords, type ServerNow, voteWords } from './cluster-now.ts';
 import { roving, useTabStop } from './roving.ts';
 import { positionOf, shortened, stage, textWidth } from './stage.ts';
+
+/** The first render does without the comparison of the logs. */
+const comparison = lazy(() => import('../../run/entry-fate.ts'));
 
 /**
  * The oldest index that fits. It advances in jumps, so that a growing log does not shift with every entry.
@@ -88,7 +89,7 @@ function logOf(server: ServerNow, indexes: readonly number[]) {
   const { id, role, view, term, isKnown, snapshotIndex, lastIndex } = server;
   const { commitIndex, leader, moment } = cluster.value;
   const { matchIndex = 0, nextIndex = 0 } = leader?.view?.followers?.[id] ?? {};
-  const note = leader === null ? '' : noteOnEntries(timeline.value, moment, id, leader.id);
+  const note = (leader && comparison()?.noteOnEntries(timeline.value, moment, id, leader.id)) ?? '';
   // The commit line is omitted where it would cross the note.
   const hasLine = cluster.value.lastIndex > 0 && (note === '' || commitIndex <= lastIndex);
   const isNextHidden = matchIndex > 0 && columnOf(nextIndex) === columnOf(matchIndex);
@@ -141,26 +142,18 @@ function olderEntriesOf({ snapshotIndex, lastIndex }: ServerNow) {
   );
 }
 
-const fateWords: Readonly<Record<Fate, string>> = {
-  committed: 'committed',
-  open: 'not committed',
-  lost: 'not committed, and never will be',
-  unknown: 'not known to be committed',
-};
-
 /** Draws an entry: filled if it is committed, or else dashed if no running server has it. */
 function entryOf(server: ServerNow, index: number) {
   const { moment } = cluster.value;
   const entry = entryAt(server.last, index);
   const { term = 0, kind = 'unknown' } = entry ?? {};
-  const withoutTerm = index <= server.commitIndex ? 'committed' : 'unknown';
-  const fate = entry === null ? withoutTerm : timeline.value.commits.fateAt(entry, moment);
-  const isCommitted = fate === 'committed';
-  const holders = entry === null || isCommitted ? [] : holdersOf(timeline.value, moment, entry);
-  const isAlone = holders.length > 0 && !holders.some((id) => timeline.value.isRunningAt(id, moment));
+  const isCommitted =
+    index <= server.commitIndex || (timeline.value.commits.momentOf({ index, term }) ?? Infinity) <= moment;
+  const mark = entry && comparison()?.markAt(timeline.value, moment, entry);
+  const { fate = '', isAlone = false, words: fateWords = '' } = mark ?? {};
   const state = isCommitted ? 'committed' : isAlone ? 'open alone' : 'open';
   const text = entry === null ? '?' : entryText(entry);
-  const words = `${server.id}, entry ${index}: ${text}, term ${term}, ${fateWords[fate]}`;
+  const words = `${server.id}, entry ${index}: ${text}, term ${term}${fateWords}`;
   const askAbout = () => (isCommitted || entry === null ? null : askWhyOpen(entry));
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the explanation has the same question as a button.
@@ -178,6 +171,5 @@ function entryOf(server: ServerNow, index: number) {
 }
 
 async function askWhyOpen(entry: TracedEntry): Promise<void> {
-  const { askedEntry } = await import('../../why/questions/open-questions.ts');
-  ask({ kind: 'entry', ...askedEntry(entry) });
+  (await import('../why/questions.tsx')).askAbout(entry);
 }

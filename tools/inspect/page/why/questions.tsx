@@ -1,8 +1,9 @@
 /** The questions that the shown moment raises, and the answer to the one that the user picked. */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
+import type { TracedEntry } from '../../timeline/traced-log.ts';
 import { type Path, relatedSteps } from '../../why/path.ts';
-import { openQuestions, questionText } from '../../why/questions/open-questions.ts';
+import { askedEntry, openQuestions, questionText } from '../../why/questions/open-questions.ts';
 import type { Question } from '../../why/questions/question.ts';
 import { Button, CloseButton } from '../button.tsx';
 import { run } from '../run-state.ts';
@@ -33,6 +34,8 @@ export function OpenQuestions({ moment }: { readonly moment: number | null }) {
     </>
   );
 }
+
+export const askAbout = (entry: TracedEntry) => ask({ kind: 'entry', ...askedEntry(entry) });
 
 /** Stops playback, so that the answer is about the moment at which the question was asked. */
 function stopAndAsk(question: Question): void {

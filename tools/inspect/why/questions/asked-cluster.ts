@@ -1,9 +1,9 @@
 /** The cluster at the moment of a question: which servers are up and connected, and their state. */
 
 import type { Server } from '../../../../generated/server/role.ts';
-import { hasEntry } from '../../run/entry-fate.ts';
+import { type Fate, fateAt, hasEntry } from '../../run/entry-fate.ts';
 import type { RunHistory } from '../../run/run-history.ts';
-import type { EntryPosition, Fate } from '../../timeline/commits.ts';
+import type { EntryPosition } from '../../timeline/commits.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 
 export interface AskedMoment {
@@ -49,7 +49,7 @@ export class AskedCluster {
   }
 
   fateOf(entry: EntryPosition): Fate {
-    return this.asked.timeline.commits.fateAt(entry, this.asked.moment);
+    return fateAt(this.asked.timeline.commits, entry, this.asked.moment);
   }
 
   /** Why `from` and `to` cannot exchange messages. Null if they can. */

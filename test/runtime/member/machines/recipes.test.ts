@@ -7,6 +7,8 @@ import { transformSync } from 'esbuild';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as raftchart from '../../../../runtime/entry-points/raftchart.ts';
 import { type TestCluster, testCluster } from '../../../../runtime/entry-points/testing.ts';
+import { SharedMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { statePrefix } from '../../../../runtime/member/store-keys.ts';
 import { repository } from '../../../../tools/build/repository.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { eventually } from '../../../product/server/eventually.ts';
@@ -210,13 +212,10 @@ describe('the nightly job', () => {
   });
 
   it('runs a night again if a restore has undone it while the process kept running', async () => {
-    const restore = ({ done }: { done: Map<string, string> }, night: string) => void done.set('bills', night);
-    const restorable = raftchart.defineMachine({
-      ...Object(nights),
-      commands: { ...nights.commands, restore },
-    });
-    const cluster = await clusterOf(Object(restorable));
-    const { commands, state } = Object(openMachine(cluster, restorable));
+    const cluster = await clusterOf(nights);
+    const node = await cluster.leader();
+    // Writing the machine's key directly stands in for the restore.
+    const done = new SharedMap<string>(node.sharedStore, 'done', statePrefix('nights', 'done'));
     const schedule = {
       name: 'bills',
       hour: (new Date().getUTCHours() + 12) % 24,
@@ -225,11 +224,11 @@ describe('the nightly job', () => {
     };
     const latest = latestNight(Date.now(), schedule);
     const work = vi.fn(async () => {});
-    const job = everyNight(await cluster.leader(), schedule, work);
+    const job = everyNight(node, schedule, work);
 
     for (const _ of [1, 2]) {
-      await commands.restore(new Date(Date.parse(latest) - DAY_MS).toISOString().slice(0, 10));
-      await eventually('the night is done', async () => (await state.done.get('bills')) === latest);
+      await done.set('bills', new Date(Date.parse(latest) - DAY_MS).toISOString().slice(0, 10));
+      await eventually('the night is done', async () => (await done.get('bills')) === latest);
     }
     await cluster.close();
     await job;

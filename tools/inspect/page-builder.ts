@@ -15,7 +15,7 @@ const LATER_IN_TIMELINE = 'time-scale|moment|last-step|repeated-messages';
 /** The modules of page/ that the first render needs. */
 const FIRST_PAGE_MODULES =
   'app|button|top-bar|sources/(open|simulation)|view-state|controls/(perform|cut-off|marked)|playback|' +
-  'now/(?!client|message)';
+  'now/(?!client|message)|(theme|base).css';
 
 /** Two large bundles instead of many small ones, which compress badly. */
 const groups = [
@@ -33,7 +33,7 @@ const groups = [
 
 /** An element of a guarantee's list of lemmas, as the formatter indents it. */
 const LEMMA = /^ {4}\{\n(?: {6}.*\n)+ {4}\},\n/gm;
-/** The explanation of a guarantee or a lemma. The inspector shows only their names. */
+/** The explanation of a guarantee, a lemma or an invariant. The inspector shows only their names. */
 const MEANING = /^ +meaning:[\s\S]*?['"`],\n/gm;
 
 /**
@@ -44,7 +44,7 @@ const onlyStateChecks: Plugin = {
   name: 'only-state-checks',
   enforce: 'pre',
   transform: {
-    filter: { id: /\/spec\/lemmas\/[\w-]+\.ts$/ },
+    filter: { id: /\/spec\/(lemmas\/[\w-]+|properties\/invariants)\.ts$/ },
     handler: (code) =>
       code.replace(LEMMA, (lemma) => (/^ {6}check:/m.test(lemma) ? lemma : '')).replace(MEANING, ''),
   },

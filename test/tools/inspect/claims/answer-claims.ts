@@ -199,7 +199,7 @@ function aboutVote(truth: Truth, candidate: string, voter: string, counts: boole
     ],
     [
       /it hears (a leader|\w+)/,
-      (id) => then.role === 'follower.hearing' && id === (then.leaderId ?? 'a leader'),
+      (id) => then.role.startsWith('follower.hearing') && id === (then.leaderId ?? 'a leader'),
     ],
     [/it leads/, () => then.role.startsWith('leader')],
   ];

@@ -71,6 +71,24 @@ describe('merged trace files', () => {
     expect(change?.withoutLeaderMs).toBeGreaterThan(0);
   });
 
+  it.each(['n1', 'n2'])('count the whole outage if the next leader, %s, was down during it', async (next) => {
+    const traces = tracesOf((playground) => {
+      for (const command of ['cluster n1 n2 n3', 'elect n1', 'settle', 'crash n1', 'crash n2'])
+        playground.perform(command);
+      playground.advance(5_000);
+      for (const command of [`restart ${next}`, `elect ${next}`, 'settle']) playground.perform(command);
+      playground.perform(`restart ${next === 'n1' ? 'n2' : 'n1'}`);
+    });
+
+    const { history } = await read(
+      ...Object.entries(traces).map(([id, lines]) => file(id, lines.join('\n'))),
+    );
+
+    expect(history.leaderChanges.map(({ withoutLeaderMs }) => Math.floor(withoutLeaderMs / 1000))).toEqual([
+      5,
+    ]);
+  });
+
   it('show a server as running if the others still hear it after the end of its file', async () => {
     const half = (recorded.n1 ?? '').split('\n').slice(0, 30).join('\n');
     const { merged, timeline, history } = await read(

@@ -24,6 +24,8 @@ export class RunRecorder {
   readonly leaderChanges = new LeaderChanges();
   readonly cutOffs = new CutOffs();
   readonly clock = new RunClock();
+  /** When any server last was leader or heard from one, before the current moment. */
+  #ledMs: number | null = null;
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
@@ -42,6 +44,7 @@ export class RunRecorder {
     if (note !== null) this.#follow(event, note);
     if (moment.event?.type === 'TransferRequested' && actor !== null) this.#handOver(actor, event, moment);
     if (record !== null) this.#updateStatus(record, event);
+    if (record?.heardMs === moment.timeMs) this.#ledMs = moment.timeMs;
     return event;
   }
 
@@ -164,6 +167,10 @@ export class RunRecorder {
     // term, the cause of the change is whatever started that term's election.
     if (isRunning && !isLeading && old?.term === status.term) this.#disruption(server, event);
     const leadership = this.leaderships.follow(server, isLeading ? status.term : null, moment);
-    if (leadership !== null) this.leaderChanges.lead(leadership, event, record.candidacy, this.clock);
+    if (leadership === null) return;
+    // A winner that was down during the outage has seen only its end.
+    const own = record.candidacy;
+    const candidacy = own && { ...own, sinceMs: Math.min(own.sinceMs ?? Infinity, this.#ledMs ?? Infinity) };
+    this.leaderChanges.lead(leadership, event, candidacy, this.clock);
   }
 }

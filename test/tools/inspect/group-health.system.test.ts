@@ -128,6 +128,14 @@ describe('the verdict on groups', () => {
     expect(judge({ groups }, {}, ...polls(3, { down })).help?.toDo).toBe(toDo);
   });
 
+  it('does not say that the others kept serving when the last host stops', () => {
+    const outage = [...polls(6, { down: '23' }), ...polls(6, { down: '123' })];
+
+    const { samples } = judge({ groups: { a: '123' } }, {}, ...outage);
+
+    expect(eventsIn(samples)[0]).toMatchObject({ text: 'h1 stopped', effect: '' });
+  });
+
   it('does not ask to start hosts that run', () => {
     expect(judge(shop, {}, ...polls(3, { hasNoLeaders: true })).help?.toDo).toContain('Check the network');
     expect(judge(shop, {}, ...polls(3, { closed: '25' })).help?.toDo).toContain(

@@ -173,11 +173,20 @@ describe('the verdict on a cluster', () => {
     expect(verdictOn(samplesOf({}), 27_000)).toMatchObject({
       severity: 'unknown',
       headline: 'This data is 27 s old.',
+      help: { clientsSee: expect.stringMatching(/^Unknown/) },
     });
   });
 });
 
 describe('what happened to a cluster', () => {
+  it('counts an election between two polls as a time without a leader', () => {
+    const samples = samplesOf({}, { leader: 'n2', term: 2, down: ['n1'] });
+
+    expect(eventsIn(samples).map(({ effect }) => effect)).toEqual(
+      Array(2).fill('up to 2 s without a leader'),
+    );
+  });
+
   it('says who stopped and who led next, with the time without a leader', () => {
     const silent = { down: ['n1'] };
     const samples = samplesOf(

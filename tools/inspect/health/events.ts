@@ -106,13 +106,17 @@ function effectOnGroups(samples: readonly HealthSample[], from: number, to: numb
   // Also looks at the next few samples, because with many groups the elections take a few more seconds.
   const after = Math.min(...samples.slice(to, to + 5).map(({ groups }) => groups?.leaderless ?? 0));
   const lost = after - (samples[from]?.groups?.leaderless ?? after);
-  if (samples[from] === undefined) return '';
-  return lost > 0 ? `${counted(lost)} ${lost === 1 ? 'group' : 'groups'} without a leader` : NO_OUTAGE;
+  if (lost > 0) return `${counted(lost)} ${lost === 1 ? 'group' : 'groups'} without a leader`;
+  return samples[from] === undefined || after > 0 ? '' : NO_OUTAGE;
 }
 
 /** Describes how long the cluster had no leader, if it lost its leader between the two samples. */
 function effectBetween(samples: readonly HealthSample[], from: number, to: number): string {
-  const lost = samples.findIndex(({ leader }, at) => at >= from && at <= to && leader === null);
+  // An election usually begins and ends between two polls, and then shows only in the term.
+  const oldTerm = (samples[from - 1] ?? samples[from])?.term;
+  const lost = samples.findIndex(
+    ({ leader, term }, at) => at >= from && at <= to && (leader === null || term !== oldTerm),
+  );
   if (lost === -1) return NO_OUTAGE;
   const next = samples.slice(lost).find(({ leader }) => leader !== null);
   if (next === undefined) return 'no leader since then';

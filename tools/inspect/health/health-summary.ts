@@ -26,7 +26,7 @@ export function verdictOn(samples: readonly HealthSample[], nowMs: number): Verd
         `At ${clockTime(last.timeMs)}: ${then} What has happened since is unknown.`,
       ),
       help: {
-        clientsSee: 'No impact: the cluster does not depend on the inspector.',
+        clientsSee: 'Unknown. The servers of npm start stop with their inspector; others do not need it.',
         toDo: `The inspector sends no data. Check that its process is still running.${last.groups === undefined ? ' Meanwhile, query the cluster directly:' : ''}`,
         command: last.groups === undefined ? etcdctl(last, 'endpoint status --cluster -w table') : null,
         began: [],

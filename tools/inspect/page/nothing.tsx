@@ -6,11 +6,12 @@ import { openRunningCluster } from './sources/open-simulation.ts';
 import { loading, source, timeline } from './view-state.ts';
 
 export function Nothing() {
+  const emptiness = source.value === null ? 'Nothing is open yet' : 'This trace has no events';
   if (source.value?.kind !== 'live')
     return (
       <main class="nothing">
-        <h2>{loading.value === null ? 'This trace has no events' : 'Loading the trace…'}</h2>
-        {loading.value === null && <p>Open another one, or choose a tour or a simulation.</p>}
+        <h2>{loading.value === null ? emptiness : 'Loading the trace…'}</h2>
+        {loading.value === null && <p>Open a trace, or choose a tour or a simulation.</p>}
       </main>
     );
   const reasons = run.value.eventsBetween(timeline.value.first, timeline.value.last, 'step');

@@ -7,7 +7,7 @@ import { Button, setting } from '../button.tsx';
 import { run } from '../run-state.ts';
 import { selectStep, shownMoment, source } from '../view-state.ts';
 import { textOf, timeTextOf } from './moment-output.tsx';
-import { hasClients } from './range.ts';
+import { hasClients, isZoomedOut, lookAt } from './range.ts';
 
 export const searchText = signal('');
 
@@ -73,8 +73,11 @@ function toResult(direction: 1 | -1): void {
     direction === 1
       ? (results.find((moment) => moment > at) ?? results[0])
       : (results.findLast((moment) => moment < at) ?? results.at(-1));
-  if (next !== undefined) selectStep(next);
+  if (next !== undefined) showResult(next);
 }
+
+/** From far away, the summary of the run would cover the result's explanation. */
+const showResult = (moment: number) => (isZoomedOut.value ? lookAt(moment) : selectStep(moment));
 
 const resultButton = (direction: 1 | -1, label: string, sign: string) => (
   <Button
@@ -108,7 +111,7 @@ function ResultList({ results }: { readonly results: readonly number[] }) {
             class="bare"
             aria-current={moment === shownMoment.value ? 'step' : undefined}
             onPointerDown={(event) => event.preventDefault()}
-            onClick={() => selectStep(moment)}
+            onClick={() => showResult(moment)}
           >
             <small>{timeTextOf(moment)}</small>
             <span>{textOf(moment)}</span>

@@ -87,7 +87,7 @@ describe('the page of a running cluster', () => {
     expect(errors).toEqual([]);
   });
 
-  it('does not offer to explain an election that it has not seen', async () => {
+  it('names the members that it does not see, and does not offer to explain an unseen election', async () => {
     const { page, leader } = await cluster.open();
     const endpoint = cluster.endpointOf(leader);
     await leavePage(await sharedBrowser());
@@ -104,6 +104,8 @@ describe('the page of a running cluster', () => {
     await page.locator('.why-section').waitFor();
 
     expect(await page.textContent('.why-section')).not.toContain('lead term');
+    const others = ['n1', 'n2', 'n3'].filter((id) => id !== leader).join(' and ');
+    await eventually(() => page.textContent('.why-section')).toContain(`no trace from ${others}.`);
     await page.locator('output[data-moment]:not([data-moment="0"])').waitFor();
     await page.keyboard.press('Home');
     await eventually(() => page.textContent('.why-section')).toContain('were not recorded');

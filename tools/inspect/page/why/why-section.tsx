@@ -2,10 +2,12 @@
 
 import './why-section.css';
 import { useState } from 'preact/hooks';
+import { listOf } from '../../run/words/step.ts';
 import { lastStepAt } from '../../timeline/last-step.ts';
 import { type Path, pathTo } from '../../why/path.ts';
 import { Button } from '../button.tsx';
 import { lazyComponent } from '../lazy-component.tsx';
+import { cluster } from '../now/cluster-now.ts';
 import { textOf, timeTextOf } from '../time/moment-output.tsx';
 import { StepCommands } from '../time/step-commands.tsx';
 import { shownMoment, source, timeline } from '../view-state.ts';
@@ -24,10 +26,27 @@ export function WhySection() {
   return (
     <section class="why-section" aria-label="Why" data-explained={moment ?? undefined}>
       <RuleDialog />
+      <UnseenMembers />
       <OpenQuestions moment={moment} />
       <h2>Why?</h2>
       <div class="why-causes">{moment === null ? <MovingStep /> : <Explained selected={moment} />}</div>
     </section>
+  );
+}
+
+/** Without this, a cluster would seem to consist only of the servers that send their traces. */
+function UnseenMembers() {
+  if (source.value?.kind !== 'live') return null;
+  const { servers, leader } = cluster.value;
+  const witness = leader ?? servers.find(({ view }) => view !== null);
+  const { voters = [], learners = [] } = witness?.view?.configuration ?? {};
+  const unseen = [...voters, ...learners].filter((member) => !servers.some(({ id }) => id === member));
+  if (unseen.length === 0) return null;
+  return (
+    <p>
+      There is no trace from {listOf(unseen.sort())}. A member is shown only if it runs with --watchable, and
+      is among --endpoints.
+    </p>
   );
 }
 

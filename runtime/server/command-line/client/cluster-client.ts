@@ -139,6 +139,7 @@ function tlsOptionsOf({ trustedCaFile, own, skipsVerification }: ClientTls): () 
 }
 
 function errorIn(text: string): string | undefined {
+  if (text.startsWith('This port requires TLS')) return 'it requires TLS: write https:// in --endpoints';
   const { message, error } = Object(fromJson(text));
   return [message, error].find((field) => typeof field === 'string');
 }

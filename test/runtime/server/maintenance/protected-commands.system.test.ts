@@ -77,6 +77,7 @@ it('each error names the flag that fixes it', async () => {
   expect(await ask(own)).toContain('unknown authority: give --cacert');
   expect(await ask({ cacert })).toContain('give --cert and --key');
   expect(await ask(files, withoutTls)).toMatch(/does not use TLS|connection lost/);
+  expect(await ask({}, url.replace('https', 'http'))).toContain('it requires TLS: write https://');
   expect(await ask(files)).toContain('the cluster has users: give --user');
   expect(await ask({ ...files, user: 'root' })).toContain('give the password of the user root (--password');
   expect(await ask({ ...files, user: 'root:old' })).toContain('check the password of the user root');

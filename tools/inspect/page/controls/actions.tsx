@@ -158,7 +158,7 @@ const withHigherNumber = (text: string) =>
 function Note() {
   if (!areActionsPossible())
     return (
-      <p class="note row">
+      <p class="note">
         To act on these servers, start them and the inspector with <code>--allow-faults</code>.
       </p>
     );

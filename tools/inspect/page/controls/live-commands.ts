@@ -1,4 +1,4 @@
-/** Sends the user's commands to a live cluster, and shows why one has failed. */
+/** Sends the user's commands to a live cluster, and shows the error of one. */
 
 import { errorMessage, explainedServer, goTo, timeline } from '../view-state.ts';
 
@@ -11,7 +11,7 @@ export async function sendCommands(commands: readonly string[]): Promise<void> {
   for (const command of commands) {
     const rejection = await rejectionOf(command);
     if (rejection === null) continue;
-    errorMessage.value = `The command ${command} failed: ${rejection}`;
+    errorMessage.value = `Error from ${command}: ${rejection}`;
     return;
   }
 }

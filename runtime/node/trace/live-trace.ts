@@ -4,6 +4,7 @@ import type { Server, StepEffects, Timeout } from '../../../generated/server/rol
 import type { LogEntry, ServerEvent, ServerState } from '../../../generated/vocabulary.ts';
 import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { generatedCore, type ServerCore } from '../../raft/server-core.ts';
+import { commandOf } from '../../raft/trace/trace-lines.ts';
 import {
   type JoinedIncarnation,
   type TraceOutput,
@@ -46,6 +47,19 @@ export class LiveTrace {
   /** @internal The commands in the server's log, including those that are not applied yet. */
   get commands(): readonly Uint8Array[] {
     return this.#core.log.map(({ command }) => command);
+  }
+
+  /** @internal How many of the last `entries` log entries fit into `maxBytes`, counted from the end. */
+  entriesWithin(entries: number, maxBytes: number): number {
+    const { log } = this.#core;
+    let count = 0;
+    let bytes = 0;
+    for (const entry of log.slice(Math.max(0, log.length - entries)).reverse()) {
+      bytes += commandOf(entry).length;
+      if (bytes > maxBytes) break;
+      count += 1;
+    }
+    return count;
   }
 
   /** Writes lines until the sink is closed. A slow sink gets gaps, and delays neither the node nor others. */

@@ -181,7 +181,7 @@ export function* logLines(
 const noBytes = new Uint8Array(0);
 
 /** Returns no bytes if the entry is no longer on disk: it may be compacted before the line is written. */
-function commandOf(entry: LogEntry): Uint8Array {
+export function commandOf(entry: LogEntry): Uint8Array {
   try {
     return entry.command;
   } catch {

@@ -51,6 +51,21 @@ describe('the inspection hub', () => {
     ]);
   });
 
+  it('does not ask a source for its state again because that state is large', () => {
+    const hub = new InspectionHub({ nowMs, bounds: { messages: 1000, characters: 50_000 } });
+    const renew = vi.fn();
+    const source = hub.open(renew);
+    const publish = (characters: number) =>
+      source.publish(message('@xstate.snapshot', 'a', 'x'.repeat(characters)));
+    source.begin([message('@xstate.snapshot', 'a', 'x'.repeat(49_000))], false);
+
+    publish(49_000);
+    const early = renew.mock.calls.length;
+    publish(1000);
+
+    expect([early, renew.mock.calls.length]).toEqual([0, 1]);
+  });
+
   it('stays within its limit for long messages, too', () => {
     const hub = new InspectionHub({ nowMs, bounds: { messages: 1000, characters: 50_000 } });
     const source = hub.open();

@@ -22,3 +22,15 @@ it('passes only the beginning of a large value to the page', async () => {
   const large = values.filter((value) => value.includes('large'));
   expect(large.map(({ length }) => length)).toEqual([12_000]);
 });
+
+it('begins with only as many entries as fit into 4 MiB', async () => {
+  const { url: endpoint } = await watchedNode();
+  for (const key of ['a', 'b', 'c']) await put({ name: 'n1', endpoint }, key, 'large'.repeat(280_000));
+  const ending = new AbortController();
+
+  const { batches } = await connectToTrace({ endpoint }, ending.signal);
+
+  const { value: lines } = await batches[Symbol.asyncIterator]().next();
+  ending.abort();
+  expect(JSON.stringify(lines).match(/"base64":"[^"]{16000}"/g)).toHaveLength(2);
+});

@@ -35,8 +35,8 @@ export class InspectionSource {
    */
   begin(messages: readonly Inspection[], isSeamless: boolean): void {
     this.#isRenewing = false;
-    this.buffer.clear();
-    const texts = messages.map((message) => this.#keep(message));
+    this.buffer.begin(messages.map((message) => bufferedMessage(message, this.#dependencies.nextSequence())));
+    const texts = this.buffer.all.map(({ text }) => text);
     for (const page of this.#dependencies.pages) {
       if (page.hasMissed(this)) page.begin(this, texts);
       else if (!isSeamless) for (const text of texts) page.send(this, text);
@@ -58,9 +58,9 @@ export class InspectionSource {
   }
 
   #keep(message: Inspection): string {
-    const text = JSON.stringify(message);
-    this.buffer.add(bufferedMessage(message, text, this.#dependencies.nextSequence()));
-    return text;
+    const buffered = bufferedMessage(message, this.#dependencies.nextSequence());
+    this.buffer.add(buffered);
+    return buffered.text;
   }
 
   /**
@@ -82,7 +82,8 @@ export class InspectionSource {
   }
 }
 
-function bufferedMessage(message: Inspection, text: string, sequence: number): BufferedMessage {
+function bufferedMessage(message: Inspection, sequence: number): BufferedMessage {
+  const text = JSON.stringify(message);
   const { type } = message;
   if (type === '@raftchart.note') return { sequence, text, type, sessionId: '', isLast: false };
   const status = type === '@xstate.snapshot' ? message.snapshot.status : 'active';

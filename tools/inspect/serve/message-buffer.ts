@@ -18,17 +18,24 @@ export interface BufferLimits {
   readonly characters: number;
 }
 
+const nothing: BufferLimits = { messages: 0, characters: 0 };
+
 export class MessageBuffer {
   readonly #bounds: BufferLimits;
   #messages: BufferedMessage[] = [];
   #characters = 0;
+  /** The size of the state with which the source began. It does not count towards the limits. */
+  #beginning = nothing;
 
   constructor(bounds: BufferLimits) {
     this.#bounds = bounds;
   }
 
   get isFull(): boolean {
-    return this.#messages.length > this.#bounds.messages || this.#characters > this.#bounds.characters;
+    return (
+      this.#messages.length - this.#beginning.messages > this.#bounds.messages ||
+      this.#characters - this.#beginning.characters > this.#bounds.characters
+    );
   }
 
   get all(): readonly BufferedMessage[] {
@@ -44,9 +51,11 @@ export class MessageBuffer {
     this.#characters += message.text.length;
   }
 
-  clear(): void {
-    this.#messages = [];
-    this.#characters = 0;
+  /** Replaces all messages. If a large state filled the buffer, the source would resend it without end. */
+  begin(messages: readonly BufferedMessage[]): void {
+    this.#messages = [...messages];
+    this.#characters = charactersOf(messages);
+    this.#beginning = { messages: messages.length, characters: this.#characters };
   }
 
   /** The registration and the last snapshot of each actor that has not ended, in order. */
@@ -82,6 +91,7 @@ export class MessageBuffer {
     for (; !fits(kept.length - first, characters); first += 1) characters -= kept[first]?.text.length ?? 0;
     this.#messages = kept.slice(first);
     this.#characters = characters;
+    this.#beginning = nothing;
     return before - this.#messages.length;
   }
 }

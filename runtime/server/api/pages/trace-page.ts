@@ -20,7 +20,7 @@ const NOT_WATCHABLE = 'this server cannot be watched. Start it with --watchable.
 
 /**
  * Starts the trace stream. `?entries=100` limits how many log entries are sent before the first step.
- * Default: the whole log.
+ * With a limit, they also have at most 4 MiB. Default: the whole log.
  */
 export function serveTrace(trace: ServedTrace | null, url: string, response: CallResponse): void {
   if (trace === null) return sendJson(response, 403, errorBody(Code.PermissionDenied, NOT_WATCHABLE));

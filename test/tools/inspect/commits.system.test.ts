@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { KnownView } from '../../../tools/inspect/protocol/inspection.ts';
-import { fateAt } from '../../../tools/inspect/run/entry-fate.ts';
+import { recordedFateAt } from '../../../tools/inspect/run/entry-fate.ts';
 import { Commits } from '../../../tools/inspect/timeline/commits.ts';
 
 /** A server whose log is compacted up to its commit index. */
@@ -14,7 +14,7 @@ test('the fate of an entry is unknown if only a snapshot of a later term covers 
 
   commits.follow('n1', compactedTo(3, 2), null, 0);
 
-  const fateOf = (index: number, term: number) => fateAt(commits, { index, term }, 0);
+  const fateOf = (index: number, term: number) => recordedFateAt(commits, { index, term }, 0);
   expect([fateOf(2, 1), fateOf(2, 2), fateOf(3, 1), fateOf(4, 2)]).toEqual([
     'unknown',
     'committed',

@@ -87,7 +87,7 @@ export class ClientRequests {
     return completed;
   }
 
-  /** The server is down, so the outcome of its pending requests is unknown. */
+  /** The server is down, or steps of it are missing, so the outcome of its pending requests is unknown. */
   abandon(server: string, moment: number): void {
     for (const request of this.#open.get(server)?.values() ?? []) {
       request.respondedIn = moment;

@@ -1,16 +1,46 @@
 /** Compares the logs of one moment: who has an entry, and which entries a leader may overwrite. */
 
+import type { KnownView } from '../protocol/inspection.ts';
 import type { Commits, EntryPosition } from '../timeline/commits.ts';
+import { completeSince } from '../timeline/complete-steps.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { entryAt, type TracedEntry } from '../timeline/traced-log.ts';
 
 /**
  * `lost`: it conflicts with a committed entry, so it never will be committed. `unknown`: its index is
- * committed, but was compacted before the trace began.
+ * committed, but was compacted before the trace began; or it may have been committed in a missing step.
  */
 export type Fate = 'committed' | 'open' | 'lost' | 'unknown';
 
-export function fateAt(commits: Commits, entry: EntryPosition, moment: number): Fate {
+export function fateAt(timeline: Timeline, entry: EntryPosition, moment: number): Fate {
+  const fate = recordedFateAt(timeline.commits, entry, moment);
+  return fate === 'open' && mayBeCommittedUnseen(timeline, entry, moment) ? 'unknown' : fate;
+}
+
+function mayBeCommittedUnseen(timeline: Timeline, entry: EntryPosition, moment: number): boolean {
+  const ids = timeline.actorsAt(moment).flatMap(({ id }) => (timeline.isServer(id) ? [id] : []));
+  const viewAt = (id: string, at: number) => timeline.snapshotAt(id, at)?.view ?? null;
+  const votersOf = (id: string): readonly string[] => viewAt(id, moment)?.configuration?.voters ?? [];
+  const isCurrent = (id: string) => completeSince(timeline, id, moment) <= moment;
+  // The leader of its term knows whether it is committed, unless a majority may have elected another one.
+  const isInTerm = (id: string) => isCurrent(id) && viewAt(id, moment)?.currentTerm === entry.term;
+  const leader = ids.find((id) => isInTerm(id) && viewAt(id, moment)?.role.startsWith('leader'));
+  const voters = leader === undefined ? [] : votersOf(leader);
+  const loyal = voters.filter((id) => isInTerm(id) && timeline.isRunningAt(id, moment));
+  if (2 * loyal.length > voters.length) return false;
+  // Otherwise the entry must be newer than all logs were when steps were last missing.
+  return [...new Set([...ids, ...ids.flatMap(votersOf)])].some((server) => {
+    if (!isCurrent(server)) return true;
+    const since = Math.max(timeline.first, completeSince(timeline, server, moment));
+    const isFirstStart = timeline.moment(since)?.event != null && viewAt(server, since)?.currentTerm === 0;
+    const reaches = ({ lastLogTerm, currentTerm, lastLogIndex }: KnownView) =>
+      ((lastLogTerm ?? currentTerm) - entry.term || lastLogIndex - entry.index) >= 0;
+    return !isFirstStart && ids.flatMap((id) => viewAt(id, since) ?? []).some(reaches);
+  });
+}
+
+/** The fate if no steps are missing. */
+export function recordedFateAt(commits: Commits, entry: EntryPosition, moment: number): Fate {
   if ((commits.momentOf(entry) ?? Number.POSITIVE_INFINITY) <= moment) return 'committed';
   // Terms never decrease along a log.
   for (const { term, firstIndex, lastIndex } of commits.rangesAt(moment)) {
@@ -29,7 +59,7 @@ const fateWords: Readonly<Record<Fate, string>> = {
 
 /** How to describe an entry of a log. It is alone if it is not committed, and no running server has it. */
 export function markAt(timeline: Timeline, moment: number, entry: EntryPosition) {
-  const fate = fateAt(timeline.commits, entry, moment);
+  const fate = fateAt(timeline, entry, moment);
   const isAlone =
     fate !== 'committed' &&
     !holdersOf(timeline, moment, entry).some((id) => timeline.isRunningAt(id, moment));
@@ -43,7 +73,7 @@ export function markAt(timeline: Timeline, moment: number, entry: EntryPosition)
 export function hasEntry(timeline: Timeline, moment: number, server: string, entry: EntryPosition): boolean {
   const isOpen = entry.index > (timeline.snapshotAt(server, moment)?.view?.commitIndex ?? 0);
   if (isOpen) return entryAt(timeline.logAt(server, moment), entry.index)?.term === entry.term;
-  return fateAt(timeline.commits, entry, moment) === 'committed';
+  return recordedFateAt(timeline.commits, entry, moment) === 'committed';
 }
 
 /** The servers that have this entry, including those that are down. */
@@ -58,7 +88,8 @@ export function noteOnEntries(timeline: Timeline, moment: number, server: string
   const [own, leading] = [server, leader].map((id) => timeline.snapshotAt(id, moment)?.view);
   if (own == null || leading == null || leading.currentTerm < own.currentTerm) return '';
   const isMissing = (entry: TracedEntry) =>
-    !hasEntry(timeline, moment, leader, entry) && fateAt(timeline.commits, entry, moment) !== 'unknown';
+    !hasEntry(timeline, moment, leader, entry) &&
+    recordedFateAt(timeline.commits, entry, moment) !== 'unknown';
   const missing: TracedEntry[] = [];
   for (let entry = timeline.logAt(server, moment); entry !== null && isMissing(entry); entry = entry.previous)
     missing.push(entry);

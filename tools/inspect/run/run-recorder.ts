@@ -69,9 +69,12 @@ export class RunRecorder {
     if (actor === null || view === null) return null;
     const record = this.#recordOf(actor);
     if (moment.event?.type === 'Booted') this.#detectCrash(record, number);
+    if (moment.event?.type === 'Gap') this.requests.abandon(actor, number);
     const { heardMs, isBack } = record;
     const log = record.log.follow(this.#timeline.logAt(actor, number), view, number);
-    const newlyCommitted = log.committed.filter((entry) => this.#timeline.commits.momentOf(entry) === number);
+    const newlyCommitted = log.committed.filter(
+      (entry) => this.#timeline.commits.momentOf(entry) === number,
+    );
     const arrived = this.requests.arrive(actor, facts?.requests ?? [], log.appended, number);
     const completed = this.requests.respond(actor, facts?.responses ?? [], number);
     const silenceMs = heardMs === null ? null : timeMs - heardMs;

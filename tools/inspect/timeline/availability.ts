@@ -36,14 +36,17 @@ export class Availability {
   }
 
   /**
-   * Records a step of the server. `isStart` is true for its first step after a boot. If no note reported the
-   * crash before that boot, the server counts as down since its previous step.
+   * Records a step of the server, with the type of its event. If no note reported the crash before a boot,
+   * the server counts as down since its previous step.
    */
-  step(number: number, timeMs: number, isStart: boolean): void {
+  step(number: number, timeMs: number, event: string): void {
+    const isStart = event === 'Booted';
     const state = this.at(number);
     if (isStart && state !== 'down' && this.#lastStep >= 0 && this.#lastStep + 1 < number)
       this.#states.add(Math.max(this.#lastStep + 1, this.#states.lastChangeAt(number)), 'down');
     this.#lastStep = number;
+    // Steps are missing before a gap, even if no note has said so.
+    if (event === 'Gap') this.isDisconnected.add(number - 1, true);
     this.isDisconnected.add(number, false);
     const tolerance = state === 'paused' ? MAX_CLOCK_DIFFERENCE_MS : 0;
     const isLate = state !== 'up' && !isStart && timeMs <= this.#changedMs + tolerance;

@@ -134,6 +134,11 @@ export class Timeline {
     return this.#known.get(id)?.availability.isDisconnected.at(number) ?? false;
   }
 
+  /** The moment since which `isDisconnectedAt` has had its value. -1 if the server is not traced. */
+  connectionChangeAt(id: string, number: number): number {
+    return this.#known.get(id)?.availability.isDisconnected.lastChangeAt(number) ?? -1;
+  }
+
   /** False for other XState programs, which have no log and never go down. */
   isServer(id: string): boolean {
     return this.#known.get(id)?.kind === 'server';
@@ -243,7 +248,7 @@ export class Timeline {
     const { timeMs, event, from, snapshot, lines } = taken;
     const { id } = known.actor;
     const number = this.last + 1;
-    known.availability.step(number, timeMs, step?.event.type === 'Booted');
+    known.availability.step(number, timeMs, snapshot.view === null ? '' : event.type);
     const message = this.#arrive(taken, id, step);
     const facts = step?.facts ?? null;
     this.#append({ number, timeMs, actor: id, event, from, snapshot, message, facts, note: null });

@@ -2,14 +2,17 @@
 
 import type { Server, StepEffects, Timeout } from '../../../../generated/server/role.ts';
 import { generatedCore, type ServerCore } from '../../../../runtime/raft/server-core.ts';
+import { TracingCore } from '../../../../runtime/raft/trace/tracing-core.ts';
 import type { ServerEvent } from '../../../../spec/events.ts';
 import { copyServerState } from '../../../../spec/state.ts';
 import type { NodeId } from '../../../../spec/vocabulary.ts';
 import { Playground } from '../../../../tools/inspect/playground/playground.ts';
 import type { TracedMoment } from '../../../../tools/inspect/protocol/inspection.ts';
+import { ServerTrace } from '../../../../tools/inspect/protocol/server-trace.ts';
 import { Timeline } from '../../../../tools/inspect/timeline/timeline.ts';
 import { type EffectCall, recordEffectCalls } from '../../../../tools/lib/chart/effect-call.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
+import { toBase64 } from '../../../../tools/trace/base64.ts';
 import type { ScenarioCluster } from '../../../../tools/verification/scenario/scenario-cluster.ts';
 import { type TrueStep, Truth } from './truth.ts';
 
@@ -24,9 +27,14 @@ export class RandomRun {
   readonly #unpublished: Omit<TrueStep, 'moment'>[] = [];
   /** The term of each committed entry, from index 1. */
   readonly #committed: number[] = [];
+  /** The servers whose steps the timeline does not get. */
+  readonly #unseen: Set<string>;
+  readonly #restarted: string[] = [];
   #cluster!: ScenarioCluster;
 
-  constructor(seed: number) {
+  /** If `isLate`, the timeline gets no step of a server before `connect`. */
+  constructor(seed: number, isLate = false) {
+    this.#unseen = new Set(isLate ? ['n1', 'n2', 'n3', 'n4', 'n5'] : []);
     this.random = new SeededRandom(seed, 'claims');
     this.playground = new Playground({ seed, core: this.#core(), onMoment: (one) => this.#publish(one) });
     const ids = this.random.pick(['n1 n2 n3', 'n1 n2 n3', 'n1 n2 n3 n4 n5']);
@@ -59,6 +67,30 @@ export class RandomRun {
     return false;
   }
 
+  disconnect(server: string): void {
+    if (this.#unseen.has(server) || !this.truth.awake.includes(server)) return;
+    this.#unseen.add(server);
+    const note = { kind: 'disconnected', server, text: '' } as const;
+    this.timeline.take({ type: '@raftchart.note', timeMs: this.playground.nowMs, note });
+  }
+
+  /** Gives the timeline the lines with which the stream of a running server begins. */
+  connect(server: string): void {
+    if (!this.truth.running.includes(server) || !this.#unseen.delete(server)) return;
+    const trace = new ServerTrace();
+    const appendSeries = (lines: Iterator<string>) => {
+      for (let next = lines.next(); next.done !== true; next = lines.next())
+        for (const one of trace.take(JSON.parse(next.value)))
+          if (one.type === '@raftchart.step') this.timeline.take(one);
+    };
+    const output = { append: () => true, appendSeries, hasRoom: true };
+    const nowMs = () => this.playground.nowMs;
+    const own = this.#steps.filter((step) => step.server === server);
+    const steps = own.length - own.findLastIndex(({ event }) => event === null);
+    const tracing = new TracingCore({ output, nowMs, base64: toBase64, version: 'test' });
+    tracing.join(this.truth.state(server), { steps, timers: [], entries: 1000 });
+  }
+
   /** Gives one random command, of those that are possible now. */
   #act(): void {
     const { random } = this;
@@ -88,12 +120,22 @@ export class RandomRun {
     ];
     const commands = isPaused ? `resume ${id}` : isRunning ? random.pick(whenAwake) : `restart ${id}`;
     for (const command of commands.split(';')) this.playground.perform(command);
+    for (const server of this.#restarted.splice(0)) this.connect(server);
   }
 
   #publish(one: TracedMoment): void {
-    this.timeline.take(one);
-    if (one.type !== '@raftchart.step') return;
-    this.#steps.push({ ...(this.#unpublished.shift() as TrueStep), moment: this.timeline.last });
+    if (one.type !== '@raftchart.step') {
+      // An inspector pauses only servers that it watches.
+      if (one.note.kind === 'pause') this.connect(one.note.server);
+      return this.timeline.take(one);
+    }
+    const step = this.#unpublished.shift() as TrueStep;
+    const isSeen = !this.#unseen.has(one.server);
+    if (isSeen) this.timeline.take(one);
+    this.#steps.push({ ...step, moment: this.timeline.last + (isSeen ? 0 : 0.5) });
+    // An inspector notices a start by connecting.
+    if (step.event === null && !this.timeline.isRunningAt(one.server, this.timeline.last))
+      this.#restarted.push(one.server);
   }
 
   #core(): ServerCore {

@@ -8,6 +8,17 @@ import { whyNoAnswer } from './waiting-client.ts';
 
 export function answerTo(question: Question, asked: AskedMoment): Answer {
   const cluster = new AskedCluster(asked);
+  const answer = answerIn(cluster, question);
+  const unseen = cluster.servers.find((server) => !cluster.isCompleteSince(server));
+  if (unseen === undefined) return answer;
+  return {
+    ...answer,
+    text: `The trace of ${unseen} does not arrive, so the present state is unknown.`,
+    more: `Last known: ${answer.text} ${answer.more}`.trim(),
+  };
+}
+
+function answerIn(cluster: AskedCluster, question: Question): Answer {
   switch (question.kind) {
     case 'entry':
       return whyNotCommitted(cluster, question);

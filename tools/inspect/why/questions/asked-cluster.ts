@@ -4,6 +4,7 @@ import type { Server } from '../../../../generated/server/role.ts';
 import { type Fate, fateAt, hasEntry } from '../../run/entry-fate.ts';
 import type { RunHistory } from '../../run/run-history.ts';
 import type { EntryPosition } from '../../timeline/commits.ts';
+import { completeSince } from '../../timeline/complete-steps.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 
 export interface AskedMoment {
@@ -35,6 +36,11 @@ export class AskedCluster {
     return this.asked.timeline.isRunningAt(server, this.asked.moment);
   }
 
+  /** True if no step of the server is missing between the moment `since` and that of the question. */
+  isCompleteSince(server: string, since = this.asked.moment): boolean {
+    return completeSince(this.asked.timeline, server, this.asked.moment) <= since;
+  }
+
   /** The running servers with one of these roles, highest term first. */
   inRole(...roles: readonly string[]): readonly string[] {
     const termOf = (server: string) => this.view(server)?.currentTerm ?? 0;
@@ -49,7 +55,7 @@ export class AskedCluster {
   }
 
   fateOf(entry: EntryPosition): Fate {
-    return fateAt(this.asked.timeline.commits, entry, this.asked.moment);
+    return fateAt(this.asked.timeline, entry, this.asked.moment);
   }
 
   /** Why `from` and `to` cannot exchange messages. Null if they can. */

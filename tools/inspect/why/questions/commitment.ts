@@ -21,8 +21,7 @@ export function whyNotCommitted(cluster: AskedCluster, entry: AskedEntry): Answe
   if (committer !== undefined) return plainAnswer(`It is committed: ${committer} knows it.`);
   const fate = cluster.fateOf(entry);
   if (fate === 'committed') return plainAnswer('It is committed, but no running server knows that.');
-  if (fate === 'unknown')
-    return plainAnswer(`The trace does not tell which entry is committed at index ${entry.index}.`);
+  if (fate === 'unknown') return whyUnknown(cluster, entry);
   if (fate === 'lost') return whyLost(cluster, entry);
   // A leader that is cut off may still try to commit it.
   const leader = cluster.inRole('leader').find((server) => cluster.has(server, entry));
@@ -30,6 +29,14 @@ export function whyNotCommitted(cluster: AskedCluster, entry: AskedEntry): Answe
   const state = cluster.asked.stateOf(leader);
   if (state === null) return plainAnswer(`The trace does not contain enough of ${leader}.`);
   return answerOf(cluster, entry, state);
+}
+
+function whyUnknown({ asked: { timeline, moment } }: AskedCluster, { index }: AskedEntry): Answer {
+  return plainAnswer(
+    index <= timeline.commits.indexAt(moment)
+      ? `The trace does not tell which entry is committed at index ${index}.`
+      : 'The trace does not tell whether it is committed: steps are missing.',
+  );
 }
 
 function whyLost({ asked: { timeline, moment } }: AskedCluster, { index }: AskedEntry): Answer {
@@ -46,12 +53,7 @@ function whyLost({ asked: { timeline, moment } }: AskedCluster, { index }: Asked
 /** Answers if no leader has the entry. */
 function withoutLeader(cluster: AskedCluster, { index }: AskedEntry): Answer {
   const [leader] = cluster.inRole('leader');
-  if (leader === undefined) {
-    const unseen = cluster.asked.run.leaderAt(cluster.asked.moment)?.leader;
-    const reason =
-      unseen === undefined ? 'there is no leader now' : `the steps of ${unseen} are not recorded`;
-    return plainAnswer(`Only a leader commits entries, and ${reason}.`);
-  }
+  if (leader === undefined) return plainAnswer('Only a leader commits entries, and there is no leader now.');
   const isReplaced = (cluster.view(leader)?.lastLogIndex ?? 0) >= index;
   return plainAnswer(
     `${leader} leads, but does not have it. Only a leader that has an entry can commit it.`,

@@ -15,7 +15,14 @@ const GUARD = 'majorityGranted';
 
 export function whyNoLeader(cluster: AskedCluster): Answer {
   const present = cluster.asked.run.leaderAt(cluster.asked.moment);
-  if (present !== null) return plainAnswer(`${present.leader} leads term ${present.term} now.`);
+  if (present !== null && cluster.isRunning(present.leader)) {
+    const { leader, term } = present;
+    return plainAnswer(
+      cluster.servers.includes(leader)
+        ? `${leader} leads term ${term} now.`
+        : `The trace does not contain ${leader}, which others follow in term ${term}.`,
+    );
+  }
   const [candidate, ...others] = cluster.inRole('candidate', 'preCandidate');
   if (candidate === undefined) return withoutCandidate(cluster);
   const answer = whyNotElected(cluster, candidate);
@@ -117,6 +124,13 @@ function voteOf(cluster: AskedCluster, candidate: Server, { voter, support, isPr
   if (counts) return answer(isPreVote ? 'would vote for it' : 'votes for it', answered);
   if (answered !== null) return answer(responseText(cluster, answered, voter), answered);
   const obstacle = cluster.obstacle(candidate.id, voter);
+  // If the timeline has no request, it may have been sent at any time in this campaign.
+  const campaign = cluster.asked.run
+    .periodsOf(candidate.id)
+    .findLast((one) => one.since <= cluster.asked.moment);
+  const since = last?.sentIn ?? (campaign?.since ?? 0) - 1;
+  const isComplete = [candidate.id, voter].every((server) => cluster.isCompleteSince(server, since));
+  if (obstacle === null && !isComplete) return answer('may have got the request: steps are missing');
   const waiting =
     last !== undefined && isOver(cluster, last)
       ? 'did not get the request'

@@ -1,7 +1,9 @@
 /** Finds the questions to offer at a moment of the run: what is expected there, but has not happened yet. */
 
+import { fateAt } from '../../run/entry-fate.ts';
 import { entryText } from '../../run/entry-text.ts';
 import type { RunHistory } from '../../run/run-history.ts';
+import { completeSince } from '../../timeline/complete-steps.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { TracedEntry } from '../../timeline/traced-log.ts';
 import type { AskedEntry, Question } from './question.ts';
@@ -17,11 +19,13 @@ export function openQuestions(timeline: Timeline, run: RunHistory, moment: numbe
     servers.filter(({ view }) => roles.includes(view?.role.split('.')[0] ?? '')).map(({ id }) => id);
   const questions: Question[] = [];
   const request = run.requests.findLast(({ arrivedIn }) => arrivedIn <= moment);
-  if (request !== undefined && (request.respondedIn ?? Number.POSITIVE_INFINITY) > moment)
+  const isWaiting = request !== undefined && (request.respondedIn ?? Number.POSITIVE_INFINITY) > moment;
+  if (isWaiting && completeSince(timeline, request.server, moment) <= request.arrivedIn)
     questions.push({ kind: 'client', server: request.server, arrivedIn: request.arrivedIn });
   const ids = servers.map(({ id }) => id);
   const entry = openEntry(timeline, ids, moment);
-  if (entry !== null) questions.push({ kind: 'entry', ...entry });
+  if (entry !== null && fateAt(timeline, entry, moment) !== 'unknown')
+    questions.push({ kind: 'entry', ...entry });
   const hasLeader = run.leaderAt(moment) !== null;
   if (servers.length > 0 && !hasLeader) questions.push({ kind: 'noLeader' });
   const candidates = inRole('candidate', 'preCandidate').slice(0, MAX_CANDIDATES);

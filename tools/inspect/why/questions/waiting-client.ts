@@ -5,6 +5,7 @@
 import type { Server } from '../../../../generated/server/role.ts';
 import { allVoters } from '../../../../spec/rules/membership.ts';
 import type { ClientRequest } from '../../run/what-happened.ts';
+import { completeSince } from '../../timeline/complete-steps.ts';
 import { guardHolds, supportersText, supportFor } from './ask-rule.ts';
 import type { AskedCluster } from './asked-cluster.ts';
 import { whyNotCommitted } from './commitment.ts';
@@ -18,8 +19,12 @@ export function whyNoAnswer(cluster: AskedCluster, asked: Extract<Question, { ki
   // Of the commands that arrived together, the last one waits longest.
   const request = run.requests.findLast((one) => one.arrivedIn === arrivedIn && one.server === server);
   if (request === undefined) return plainAnswer('This request is no longer in the timeline.');
-  const { respondedIn } = request;
-  if (respondedIn !== null && respondedIn <= moment)
+  const { respondedIn, outcome } = request;
+  const hasEnded = respondedIn !== null && respondedIn <= moment;
+  const isMissing = completeSince(timeline, server, hasEnded ? respondedIn : moment) > arrivedIn;
+  if (isMissing && (!hasEnded || outcome === 'unknown'))
+    return plainAnswer(`The trace does not tell whether ${server} has responded: steps are missing.`);
+  if (hasEnded)
     return timeline.isRunningAt(server, respondedIn)
       ? plainAnswer(`${server} has responded to the client.`)
       : plainAnswer(`${server} went down before it responded, so the client must try again.`);
@@ -34,7 +39,9 @@ function whyNotDone(cluster: AskedCluster, { server, index, term, text }: Client
   if (commitIndex >= index && cluster.has(server, { index, term }))
     return plainAnswer(`${text} is committed. ${server} responds when its state machine has applied it.`);
   const answer = whyNotCommitted(cluster, { index, term, text });
-  const when = cluster.fateOf({ index, term }) === 'committed' ? 'when it learns that' : 'when';
+  const fate = cluster.fateOf({ index, term });
+  if (fate === 'unknown') return answer;
+  const when = fate === 'committed' ? 'when it learns that' : 'when';
   return { ...answer, text: `${server} responds ${when} ${text} is committed. ${answer.text}` };
 }
 

@@ -1,0 +1,3 @@
+/** Compares more runs. */
+
+import './gap-claims.system.test.ts';

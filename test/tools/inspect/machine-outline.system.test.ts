@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { createMachine } from 'xstate';
 import { outlineOf, type StateOutline } from '../../../tools/inspect/protocol/machine-outline.ts';
 import { chartDefinitions } from '../../../tools/inspect/protocol/raft-messages.ts';
+import { candidatesIn } from '../../../tools/inspect/why/program-step.ts';
 
 function find(state: StateOutline, path: string): StateOutline | undefined {
   return state.path === path
@@ -65,6 +67,34 @@ describe('the outline of a machine', () => {
     const outline = outlineOf(JSON.stringify({ id: 'door', on: { OPEN: inline } })) as StateOutline;
 
     expect(outline.transitions).toMatchObject([{ guard: 'several guards', actions: 'an action' }]);
+  });
+
+  test('names the events of a state as XState does if its parent has an id', () => {
+    const b = { after: { 20: 'c' } };
+    const config = {
+      id: 'ids',
+      initial: 'a',
+      states: { a: { id: 'own', initial: 'b', states: { b, c: {} } } },
+    };
+
+    const outline = outlineOf(JSON.stringify(config)) as StateOutline;
+
+    const events = createMachine(config).getStateNodeById('ids.a.b').ownEvents;
+    expect(find(outline, 'a.b')?.transitions.map(({ event }) => event)).toEqual(events);
+  });
+
+  test("does not tell whether a step without a change took a parent's transition, or a child forbade it", () => {
+    const config = {
+      initial: 'a',
+      on: { LOG: { actions: 'track' } },
+      states: { a: { on: { LOG: undefined } } },
+    };
+    const outline = outlineOf(JSON.stringify(config)) as StateOutline;
+    const step = { before: 'a', event: 'LOG', after: 'a', taken: null };
+
+    const outcomes = [false, true].map((hasNewContext) => candidatesIn(outline, { ...step, hasNewContext }));
+
+    expect(outcomes).toMatchObject([[{ outcome: 'unknown' }], [{ outcome: 'taken', isCertain: true }]]);
   });
 
   test('contains the chart of a server', () => {

@@ -45,8 +45,8 @@ export function outlineOf(definition: string): StateOutline | null {
     const config: unknown = JSON.parse(definition);
     if (!isJson(config)) return null;
     const name = String(config.id ?? 'machine');
-    const id = String(config.id ?? '(machine)');
-    return stateOf(config, { path: '', name, id, isInitial: false, ids: idsIn(config, '', id) });
+    const ids = idsIn(config, '', String(config.id ?? '(machine)'));
+    return stateOf(config, { path: '', name, isInitial: false, ids });
   } catch {
     return null;
   }
@@ -60,13 +60,12 @@ export const isCutOff = (definition: string): boolean =>
   outlineOf(definition) !== null &&
   CUT_OFF.test(JSON.stringify({ ...JSON.parse(definition), context: null }));
 
-/** The paths of all states by their ids. */
+/** The ids of all states by their paths. */
 type Ids = ReadonlyMap<string, string>;
 
 interface Position {
   readonly path: string;
   readonly name: string;
-  readonly id: string;
   readonly isInitial: boolean;
   readonly ids: Ids;
 }
@@ -74,7 +73,7 @@ interface Position {
 /** XState derives the id of a state without one from the id of the machine, not from that of its parent. */
 function idsIn(config: Json, path: string, machineId: string): Ids {
   const inner = statesOf(config).flatMap(([key, state]) => [...idsIn(state, joined(path, key), machineId)]);
-  return new Map([[path === '' ? machineId : textOf(config.id) || `${machineId}.${path}`, path], ...inner]);
+  return new Map([[path, path === '' ? machineId : textOf(config.id) || `${machineId}.${path}`], ...inner]);
 }
 
 const joined = (path: string, key: string) => (path === '' ? key : `${path}.${key}`);
@@ -83,7 +82,7 @@ const statesOf = ({ states }: Json) =>
   namedLists(states).filter((entry): entry is [string, Json] => isJson(entry[1]));
 
 function stateOf(config: Json, position: Position): StateOutline {
-  const { path, name, id, isInitial, ids } = position;
+  const { path, name, isInitial, ids } = position;
   const states = statesOf(config);
   const kind = config.type ?? (states.length > 0 ? 'compound' : 'atomic');
   return {
@@ -94,13 +93,12 @@ function stateOf(config: Json, position: Position): StateOutline {
     description: textOf(config.description),
     entry: namesOf(config.entry),
     exit: namesOf(config.exit),
-    invoked: invokedIn(config, id),
+    invoked: invokedIn(config, ids.get(path) ?? ''),
     transitions: transitionsOf(config, position),
     children: states.map(([key, state]) =>
       stateOf(state, {
         path: joined(path, key),
         name: key,
-        id: textOf(state.id) || `${id}.${key}`,
         isInitial: initialOf(config) === key,
         ids,
       }),
@@ -122,7 +120,8 @@ function initialOf({ initial }: Json): unknown {
 
 function transitionsOf(config: Json, position: Position): readonly TransitionOutline[] {
   const { after, on, always, onDone, invoke } = config;
-  const { path, id, ids } = position;
+  const { path, ids } = position;
+  const id = ids.get(path) ?? '';
   const invoked = invokedIn(config, id);
   const listed = (name: string, event: string, given: unknown) =>
     listOf(given).map((one) =>
@@ -176,10 +175,11 @@ function targetPath(target: string, path: string, ids: Ids): string {
   if (target.startsWith('.')) return joined(path, target.slice(1));
   if (!target.startsWith('#')) return joined(path.split('.').slice(0, -1).join('.'), target);
   const name = target.slice(1);
+  const pathOf = (id: string) => [...ids].find(([, each]) => each === id)?.[0];
   let id = name;
-  while (id !== '' && !ids.has(id)) id = id.slice(0, Math.max(0, id.lastIndexOf('.')));
+  while (id !== '' && pathOf(id) === undefined) id = id.slice(0, Math.max(0, id.lastIndexOf('.')));
   const rest = name.slice(id.length + 1);
-  const found = ids.get(id) ?? '';
+  const found = pathOf(id) ?? '';
   return rest === '' ? found : joined(found, rest);
 }
 

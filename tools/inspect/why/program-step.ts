@@ -79,10 +79,16 @@ export function candidatesIn(machine: StateOutline, step: ProgramStep): readonly
     return all.filter((one) => mayLeadTo(one, { ...step, machine, before, after, mayRaise }));
   };
   const [certain, likely] = [possible(true), possible(false)];
+  // JSON drops a forbidden transition, `LOG: undefined`. Only a change shows that no inner state has one.
+  const isUnchanged = !step.hasNewContext && [...before].every((path) => after?.has(path));
+  const mayBeForbidden = ({ state }: Declared) =>
+    known === null && isUnchanged && active.some(({ path }) => isInside(path, state));
   return tried.map((candidate) => {
     const outcome = sharedOutcome(candidate, certain, tried);
-    if (outcome !== 'unknown') return { ...candidate, outcome, isCertain: true };
-    return { ...candidate, outcome: sharedOutcome(candidate, likely, tried), isCertain: false };
+    const shown = outcome === 'unknown' ? sharedOutcome(candidate, likely, tried) : outcome;
+    if (shown === 'taken' && mayBeForbidden(candidate))
+      return { ...candidate, outcome: 'unknown', isCertain: false };
+    return { ...candidate, outcome: shown, isCertain: outcome !== 'unknown' };
   });
 }
 

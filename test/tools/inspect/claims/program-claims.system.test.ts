@@ -68,16 +68,24 @@ test.each(seeds)('the inspector claims only transitions that XState took, seed %
 
   for (const [moment, step] of steps.entries()) {
     const hasThrown = timeline.moment(moment)?.snapshot?.status === 'error';
-    if (moment > 0 && !hasThrown) checkStep(`step ${moment}`, candidatesAt(timeline, moment), step);
+    const [before, after] = [moment - 1, moment].map((at) => JSON.stringify(timeline.moment(at)?.snapshot));
+    if (moment > 0 && !hasThrown)
+      checkStep(`step ${moment}`, candidatesAt(timeline, moment), step, before !== after);
   }
 });
 
-function checkStep(name: string, candidates: readonly ProgramCandidate[], step: TrueStep): void {
+/** Without a change, a forbidden transition may have hidden the candidates. */
+function checkStep(
+  name: string,
+  candidates: readonly ProgramCandidate[],
+  step: TrueStep,
+  hasChanged: boolean,
+): void {
   const { refused, ran, hasRaised } = step;
   const selected = step.selected ?? [];
   const listed = candidates.map(({ transition }) => transition.description);
   expect(listed, `the candidates of ${name}`).toEqual(expect.arrayContaining([...selected, ...refused]));
-  if (selected.length === 1 && candidates.every(({ transition }) => transition.guard === ''))
+  if (hasChanged && selected.length === 1 && candidates.every(({ transition }) => transition.guard === ''))
     expect(
       candidates.filter(({ isCertain }) => !isCertain),
       `${name} has no guard`,

@@ -34,3 +34,17 @@ test('an entry of another term does not become committed when old moments are dr
     null,
   ]);
 });
+
+test('commits end with their cluster: when a server returns without entries that it had committed', () => {
+  const commits = new Commits();
+  const stored = (index: number) => ({ ...compactedTo(index, 1), durableIndex: index, lastLogIndex: index });
+  commits.follow('n1', stored(9), null, 0);
+  commits.noticeGap('n1', stored(9));
+  commits.follow('n1', { ...stored(9), commitIndex: 0 }, null, 1);
+
+  commits.noticeGap('n1', stored(2));
+  commits.follow('n1', stored(2), null, 2);
+
+  const fates = [0, 1, 2].map((moment) => recordedFateAt(commits, { index: 3, term: 1 }, moment));
+  expect(fates).toEqual(['committed', 'committed', 'open']);
+});

@@ -41,7 +41,7 @@ function mayBeCommittedUnseen(timeline: Timeline, entry: EntryPosition, moment: 
 
 /** The fate if no steps are missing. */
 export function recordedFateAt(commits: Commits, entry: EntryPosition, moment: number): Fate {
-  if ((commits.momentOf(entry) ?? Number.POSITIVE_INFINITY) <= moment) return 'committed';
+  if ((commits.momentOf(entry, moment) ?? Number.POSITIVE_INFINITY) <= moment) return 'committed';
   // Terms never decrease along a log.
   for (const { term, firstIndex, lastIndex } of commits.rangesAt(moment)) {
     if (term < entry.term && lastIndex >= entry.index) return 'lost';

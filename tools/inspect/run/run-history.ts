@@ -75,8 +75,8 @@ export class RunHistory {
   }
 
   /** The moment at which a leader committed the entry, or null. Other servers learn of the commit later. */
-  commitOf(entry: EntryPosition): number | null {
-    return this.#timeline.commits.momentOf(entry);
+  commitOf(entry: EntryPosition & Partial<Pick<LoggedEntry, 'appendedIn'>>): number | null {
+    return this.#timeline.commits.momentOf(entry, entry.appendedIn);
   }
 
   /** The moments at which the server received a heartbeat without entries. */

@@ -73,7 +73,7 @@ export class RunRecorder {
     const { heardMs, isBack } = record;
     const log = record.log.follow(this.#timeline.logAt(actor, number), view, number);
     const newlyCommitted = log.committed.filter(
-      (entry) => this.#timeline.commits.momentOf(entry) === number,
+      (entry) => this.#timeline.commits.momentOf(entry, number) === number,
     );
     const arrived = this.requests.arrive(actor, facts?.requests ?? [], log.appended, number);
     const completed = this.requests.respond(actor, facts?.responses ?? [], number);

@@ -7,6 +7,7 @@ import { getOrInsert } from '../../lib/cache.ts';
 import type { KnownView } from '../protocol/inspection.ts';
 import { firstFrom } from './sorted.ts';
 import type { TracedEntry } from './traced-log.ts';
+import { ValueHistory } from './value-history.ts';
 
 export interface EntryPosition {
   readonly index: number;
@@ -22,17 +23,24 @@ interface CommittedTerm {
 }
 
 export class Commits {
-  readonly #terms = new Map<number, CommittedTerm>();
+  /** The terms of the present cluster. */
+  #terms = new Map<number, CommittedTerm>();
+  /** The terms of the cluster at each moment: a new one may take over the names of the servers. */
+  readonly #clusters = new ValueHistory<Map<number, CommittedTerm>>();
   /** The commit index of each server after its last step. */
   readonly #commitIndexes = new Map<string, number>();
+  /** The last committed index that each server has had on its disk. Its log never ends before that. */
+  readonly #storedIndexes = new Map<string, number>();
 
   /** Records the state of a server after a step. `last` is the last entry of its log. */
   follow(
     server: string,
-    { commitIndex, logStart }: KnownView,
+    { commitIndex, durableIndex, logStart }: KnownView,
     last: TracedEntry | null,
     moment: number,
   ): void {
+    this.#clusters.add(moment, this.#terms);
+    if (commitIndex > 0) this.#storedIndexes.set(server, Math.min(commitIndex, durableIndex));
     const before = this.#commitIndexes.get(server) ?? 0;
     if (commitIndex === before) return;
     this.#commitIndexes.set(server, commitIndex);
@@ -41,15 +49,26 @@ export class Commits {
     if (logStart.index > before && 'term' in logStart) this.#add(logStart as EntryPosition, moment);
   }
 
-  /** The moment at which the entry was committed, or null if it is not known to be committed. */
-  momentOf({ index, term }: EntryPosition): number | null {
-    const advances = this.#terms.get(term)?.advances ?? [];
+  /**
+   * Call this before `follow` for the state after a gap. If the server's data was deleted, the record begins
+   * anew. Should the cluster still be the same, the next steps of the other servers restore it.
+   */
+  noticeGap(server: string, { lastLogIndex }: KnownView): void {
+    if (lastLogIndex >= (this.#storedIndexes.get(server) ?? 0)) return;
+    this.#terms = new Map();
+    this.#commitIndexes.clear();
+    this.#storedIndexes.clear();
+  }
+
+  /** The moment at which the cluster of the moment `at` committed the entry. Null if that is not known. */
+  momentOf({ index, term }: EntryPosition, at = Number.POSITIVE_INFINITY): number | null {
+    const advances = this.#clusters.at(at)?.get(term)?.advances ?? [];
     return advances[firstFrom(advances, index, (advance) => advance.index)]?.moment ?? null;
   }
 
   /** The range of indexes that is known to be committed in each term. */
   rangesAt(moment: number) {
-    return [...this.#terms].flatMap(([term, { firstIndex, advances }]) => {
+    return [...(this.#clusters.at(moment) ?? [])].flatMap(([term, { firstIndex, advances }]) => {
       const last = advances[firstFrom(advances, moment + 1, (advance) => advance.moment) - 1];
       return last === undefined ? [] : [{ term, firstIndex, lastIndex: last.index }];
     });
@@ -62,6 +81,7 @@ export class Commits {
 
   /** Keeps the last earlier advance of each term, which stands for all before it. */
   forgetBefore(moment: number): void {
+    this.#clusters.forgetBefore(moment);
     for (const { advances } of this.#terms.values())
       advances.splice(0, firstFrom(advances, moment, (advance) => advance.moment) - 1);
   }

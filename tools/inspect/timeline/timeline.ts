@@ -255,6 +255,7 @@ export class Timeline {
     known.snapshots.add(number, snapshot);
     if (snapshot.view !== null) {
       known.follow(lines, step, { number, timeMs });
+      if (step === null) this.commits.noticeGap(id, snapshot.view);
       this.commits.follow(id, snapshot.view, this.logAt(id, number), number);
     }
     for (const { to, message } of step?.sent ?? [])

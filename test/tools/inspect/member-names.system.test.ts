@@ -52,3 +52,22 @@ it('keeps the stream open if garbage is collected while it waits for the names',
 
   expect(firstStep).toBe(5);
 });
+
+it('keeps calling a member by its id if it gets a name while the cluster is watched', async () => {
+  const members = [{ ID: String(BigInt(`0x${ID}`)), name: '' }];
+  const server = createServer(({ url }, response) => {
+    response.end(`${JSON.stringify(url?.startsWith('/trace') ? step : { members })}\n`);
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const watched = { endpoint, names: { members: null } };
+  await connectToTrace(watched, new AbortController().signal);
+
+  for (const member of members) member.name = 'n4';
+  const { batches } = await connectToTrace(watched, new AbortController().signal);
+
+  const lines: unknown[] = [];
+  for await (const batch of batches) lines.push(...batch);
+  expect(lines).toEqual([step]);
+});

@@ -200,11 +200,12 @@ export class InspectorServer {
   }
 
   #followServers(): void {
+    const names = { members: null };
     this.#liveServers = this.#options.servers.map(
       (server) =>
         new LiveServer({
           hub: this.#hub,
-          server,
+          server: { ...server, names },
           nowMs: this.#nowMs,
           onUp: (restarted) => this.#controls?.noticeUp(restarted),
         }),

@@ -18,6 +18,16 @@ export interface WatchedServer {
   readonly name?: string;
   /** The client's user needs the role root. Default: a client without credentials or certificates. */
   readonly client?: ClusterClient | undefined;
+  /** Shared by the servers of a cluster. Default: each connection asks for the names. */
+  readonly names?: MemberNames;
+}
+
+/**
+ * The members that the first connection has listed. An id must keep its name in all streams, or else one
+ * member would become two servers. So a member that is added later is called by its id.
+ */
+export interface MemberNames {
+  members: Promise<readonly NamedMember[]> | null;
 }
 
 export interface TraceConnection {
@@ -31,7 +41,7 @@ export interface TraceConnection {
 
 /** Rejects if the server is unreachable or refuses the request. `reasonOf` formats the error. */
 export async function connectToTrace(server: WatchedServer, signal: AbortSignal): Promise<TraceConnection> {
-  const { endpoint, client = new ClusterClient() } = server;
+  const { endpoint, client = new ClusterClient(), names = { members: null } } = server;
   // This request goes first because it authenticates, which may exceed the timeout for the member list.
   const response = await client
     .request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal })
@@ -41,7 +51,8 @@ export async function connectToTrace(server: WatchedServer, signal: AbortSignal)
         ? new ServerRefusalError(`/trace responds with status ${cause.status}`, cause.status)
         : cause;
     });
-  const members = await membersAt(client, endpoint);
+  names.members ??= membersAt(client, endpoint);
+  const members = await names.members;
   const ids = new Map<string, string>();
   const withNames = (line: string) =>
     members.reduce((text, { id, name }) => {

@@ -33,6 +33,20 @@ test.each(seeds)('the inspector does not take missing steps for steps not taken,
   expect(playground.violations).toEqual([]);
 });
 
+test('an entry that was committed before the trace began is not marked as uncommitted after a restart', () => {
+  const simulation = new RandomRun(1, true);
+  const { playground, timeline } = simulation;
+  const crashes = simulation.truth.ids.map((id) => `crash ${id}`);
+  for (const command of ['elect n1', 'settle', 'propose n1 "x=1"', 'settle', ...crashes, 'restart n2'])
+    playground.perform(command);
+
+  simulation.connect('n2');
+
+  const entry = { index: 2, term: 1 };
+  expect(simulation.truth.isCommitted(entry)).toBe(true);
+  expect(markAt(timeline, timeline.last, entry).words).toBe(', not known to be committed');
+});
+
 function checkPage({ truth, timeline }: RandomRun, run: RunHistory, explainer: Explainer): void {
   const moment = timeline.last;
   run.update();

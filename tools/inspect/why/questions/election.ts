@@ -15,14 +15,9 @@ const GUARD = 'majorityGranted';
 
 export function whyNoLeader(cluster: AskedCluster): Answer {
   const present = cluster.asked.run.leaderAt(cluster.asked.moment);
-  if (present !== null && cluster.isRunning(present.leader)) {
-    const { leader, term } = present;
-    return plainAnswer(
-      cluster.servers.includes(leader)
-        ? `${leader} leads term ${term} now.`
-        : `The trace does not contain ${leader}, which others follow in term ${term}.`,
-    );
-  }
+  // A leader without a trace is inferred from its followers, which may not have noticed that it is down.
+  if (present !== null && cluster.isRunning(present.leader))
+    return plainAnswer(`${present.leader} leads term ${present.term} now.`);
   const [candidate, ...others] = cluster.inRole('candidate', 'preCandidate');
   if (candidate === undefined) return withoutCandidate(cluster);
   const answer = whyNotElected(cluster, candidate);

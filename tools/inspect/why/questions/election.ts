@@ -15,7 +15,9 @@ const GUARD = 'majorityGranted';
 
 export function whyNoLeader(cluster: AskedCluster): Answer {
   const present = cluster.asked.run.leaderAt(cluster.asked.moment);
-  if (present !== null) return plainAnswer(`${present.leader} leads term ${present.term} now.`);
+  // A leader without a trace is inferred from its followers, which may not have noticed that it is down.
+  if (present !== null && cluster.isRunning(present.leader))
+    return plainAnswer(`${present.leader} leads term ${present.term} now.`);
   const [candidate, ...others] = cluster.inRole('candidate', 'preCandidate');
   if (candidate === undefined) return withoutCandidate(cluster);
   const answer = whyNotElected(cluster, candidate);
@@ -117,6 +119,13 @@ function voteOf(cluster: AskedCluster, candidate: Server, { voter, support, isPr
   if (counts) return answer(isPreVote ? 'would vote for it' : 'votes for it', answered);
   if (answered !== null) return answer(responseText(cluster, answered, voter), answered);
   const obstacle = cluster.obstacle(candidate.id, voter);
+  // If the timeline has no request, it may have been sent at any time in this campaign.
+  const campaign = cluster.asked.run
+    .periodsOf(candidate.id)
+    .findLast((one) => one.since <= cluster.asked.moment);
+  const since = last?.sentIn ?? (campaign?.since ?? 0) - 1;
+  const isComplete = [candidate.id, voter].every((server) => cluster.isCompleteSince(server, since));
+  if (obstacle === null && !isComplete) return answer('may have got the request: steps are missing');
   const waiting =
     last !== undefined && isOver(cluster, last)
       ? 'did not get the request'

@@ -6,7 +6,7 @@
 import { defined } from '../../base/assert.ts';
 import { MAX_BATCH_CALLS } from '../call-window.ts';
 import { bytesOfText, keyOfText, textOfBytes } from '../store-keys.ts';
-import { type Effect, OUTCOMES } from './change-entry.ts';
+import { type Effect, type Evaluated, OUTCOMES } from './change-entry.ts';
 
 /** No command can have this name, because the full name of a command contains a dot. */
 export const BATCH_NAME = keyOfText('raftchart/batch');
@@ -37,9 +37,8 @@ export function decodeBatch(bytes: Uint8Array): BatchedCall[] {
   return calls;
 }
 
-export function encodeResults(effects: readonly Effect[]): Uint8Array {
-  const lines = effects.map(({ outcome, value }) => `${OUTCOMES.indexOf(outcome)}${textOfBytes(value)}\n`);
-  return bytesOfText(lines.join(''));
+export function joinResults(effects: readonly Evaluated[]): string {
+  return effects.map(({ outcome, json }) => `${OUTCOMES.indexOf(outcome)}${json}\n`).join('');
 }
 
 export function decodeResults(bytes: Uint8Array): { outcome: Effect['outcome']; value: string }[] {

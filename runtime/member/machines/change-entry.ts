@@ -11,7 +11,7 @@ import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';
 import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
-import { keyOfText } from '../store-keys.ts';
+import { bytesOfText, keyOfText } from '../store-keys.ts';
 import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 
 /** Applying a command stores this record. The next change names it as its predecessor. */
@@ -35,6 +35,17 @@ export interface Effect {
   /** Sorted by key, as a restored snapshot has them. Undefined is a deletion. */
   readonly writes: readonly (readonly [ByteString, Uint8Array | undefined])[];
 }
+
+/** An effect whose result is not encoded yet. A batch encodes all of its results in one call. */
+export interface Evaluated extends Omit<Effect, 'value'> {
+  readonly json: string;
+}
+
+export const effectOf = ({ outcome, json, writes }: Evaluated): Effect => ({
+  outcome,
+  value: bytesOfText(json),
+  writes,
+});
 
 export interface Change {
   /** The change applies only to the state that the function saw: after this command, and at this version. */

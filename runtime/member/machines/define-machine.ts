@@ -10,7 +10,7 @@ import {
 import { isMap, kindOf } from '../../base/value-kinds.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import { versionRange } from '../../raft/option-ranges.ts';
-import { keyUnder, statePrefix, textUnder } from '../store-keys.ts';
+import { keyUnder, statePrefix, textOfBytes, textUnder } from '../store-keys.ts';
 import { ChangedState, EMPTY_STATE } from './changed-state.ts';
 import {
   type CallContext,
@@ -32,7 +32,7 @@ import type {
   Validated,
   WithJsonResults,
 } from './machine-signatures.ts';
-import { decodePlain, encodePlain, type Json } from './plain-json.ts';
+import { decodePlain, encodePlain, type Json, parsePlain } from './plain-json.ts';
 import { StateDraft } from './state-draft.ts';
 
 export interface MachineOptions<Name, State, AllSchemas, Commands, Queries> {
@@ -171,7 +171,7 @@ function handlersFrom(options: UncheckedOptions): readonly Handler[] {
       machine,
       fullName: `${machine}.${name}`,
       kind,
-      maps: Object.keys(state),
+      maps: Object.keys(state).map((map) => ({ name: map, prefix: statePrefix(machine, map) })),
       since: since.get(name) ?? 1,
       schema,
       run: run as Handler['run'],
@@ -191,9 +191,9 @@ function callDirectly(
 ): unknown {
   validateOptions<CallContext>(handler.fullName, context, { nowMs: 'any', version: 'any' });
   const { nowMs = 0, version = handler.since } = context;
-  const maps = handler.maps.map((name) => {
+  const maps = handler.maps.map(({ name, prefix }) => {
     const entries = state?.[name];
-    if (isMap(entries)) return { name, entries, prefix: statePrefix(handler.machine, name) };
+    if (isMap(entries)) return { name, entries, prefix };
     throw invalidArgument(`Cannot call ${handler.fullName}: its first argument needs a Map named ${name}.`);
   });
   const valid = validArgument(handler, encodePlain(argument, 'The argument'));
@@ -209,7 +209,7 @@ function callDirectly(
     for (const [key, value] of entries)
       stored.set(keyUnder(prefix, key), encodePlain(value, `A value of ${name}`));
   const draft = new StateDraft(stored, handler.kind === 'command' ? 'write' : 'read');
-  const result = runHandler(handler, draft, valid, { nowMs, version });
+  const result = runHandler(handler, draft, textOfBytes(valid), { nowMs, version });
 
   for (const { entries, prefix } of maps)
     for (const [key, value] of draft.changes) {
@@ -218,5 +218,5 @@ function callDirectly(
       if (value === undefined) entries.delete(text);
       else entries.set(text, decodePlain(value));
     }
-  return decodePlain(result);
+  return parsePlain(result);
 }

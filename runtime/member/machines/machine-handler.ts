@@ -1,13 +1,14 @@
 /** Validates the argument of a command or query, and runs its function on a draft of the state. */
 
+import { utf8Length } from '../../../generated/messages/utf8.ts';
 import { type ArgumentIssue, CommandRefusedError, type RefusalDetails } from '../../base/errors.ts';
 import { formatThrown } from '../../base/format-value.ts';
-import { throwUnlessPlain } from '../../base/json-values.ts';
+import { strictJson, throwUnlessPlain } from '../../base/json-values.ts';
 import { isError } from '../../base/value-kinds.ts';
 import { visibleLines } from '../../base/visible-text.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
-import { statePrefix } from '../store-keys.ts';
-import { decodePlain, encodePlain } from './plain-json.ts';
+import type { ByteString } from '../../store/byte-string.ts';
+import { decodePlain, encodePlain, parsePlain } from './plain-json.ts';
 import { DraftMap, type StateDraft } from './state-draft.ts';
 
 export interface CallContext {
@@ -40,7 +41,8 @@ export interface Handler {
   /** As in 'inventory.reserve'. */
   readonly fullName: string;
   readonly kind: 'command' | 'query';
-  readonly maps: readonly string[];
+  /** The maps of the machine, each with the prefix of its keys. */
+  readonly maps: readonly { readonly name: string; readonly prefix: ByteString }[];
   readonly since: number;
   readonly schema: StandardSchema | undefined;
   readonly run: (state: object, argument: unknown, context: CallContext) => unknown;
@@ -55,26 +57,28 @@ const MAX_ISSUES = 20;
 const MAX_FIELDS = 64;
 const MAX_FIELD_BYTES = 4096;
 
-/** Returns the encoded result. Throws CommandRefusedError; the draft must then be discarded. */
+/** The argument and the result are JSON. Throws CommandRefusedError; the draft must then be discarded. */
 export function runHandler(
   handler: Handler,
   draft: StateDraft,
-  argument: Uint8Array,
+  argument: string,
   context: CallContext,
-): Uint8Array {
-  const { machine, fullName, maps, since, run } = handler;
-  const state = maps.map((name) => [name, new DraftMap(draft, name, statePrefix(machine, name))]);
+): string {
+  const { fullName, maps, since, run } = handler;
+  const state = maps.map(({ name, prefix }) => [name, new DraftMap(draft, name, prefix)]);
   try {
     if (since > context.version)
       throw new InvalidCall(`It needs machineVersion ${since}, and the cluster uses ${context.version}.`);
-    const returned = run(Object.fromEntries(state), decodePlain(argument), context);
+    const returned = run(Object.fromEntries(state), parsePlain(argument), context);
     if (isPromise(returned)) {
       ignoreRejection(returned);
       throw new TypeError('It has returned a promise. Commands and queries must be synchronous.');
     }
     draft.readValues?.throwIfChanged();
-    const result = encodePlain(returned, 'The result');
-    checkSize('The result has', result.length, MAX_RESULT_BYTES);
+    const result = strictJson(returned, 'The result');
+    // A code unit has at most three bytes, so most results need not be measured.
+    if (3 * result.length > MAX_RESULT_BYTES)
+      checkSize('The result has', utf8Length(result), MAX_RESULT_BYTES);
     let writtenBytes = 0;
     for (const [key, value] of draft.changes) writtenBytes += key.length + (value?.length ?? 0);
     checkSize('The changes have', writtenBytes, MAX_WRITTEN_BYTES);

@@ -14,7 +14,7 @@ export const MAPS_QUERY = keyOfText('raftchart/maps');
 
 /** None if this member does not run the machine. */
 export const mapsIn = (handlers: ReadonlyMap<string, Handler>, name: string): readonly string[] =>
-  [...handlers.values()].find(({ machine }) => machine === name)?.maps ?? [];
+  [...handlers.values()].find(({ machine }) => machine === name)?.maps.map((map) => map.name) ?? [];
 
 export function mapsResponse(handlers: ReadonlyMap<string, Handler>, { argument }: CallRequest): Uint8Array {
   const value = encodePlain(mapsIn(handlers, textOfBytes(argument)), 'The maps');

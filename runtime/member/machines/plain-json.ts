@@ -40,6 +40,9 @@ export function decodePlain(bytes: Uint8Array): unknown {
   return bytes.length === 0 ? undefined : JSON.parse(textOfBytes(bytes));
 }
 
+/** Like `decodePlain`, for JSON that is a string already. */
+export const parsePlain = (json: string): unknown => (json === '' ? undefined : JSON.parse(json));
+
 /** Freezes a decoded value, so that a change in place throws instead of being lost. */
 export function deepFreeze(value: unknown): unknown {
   if (typeof value === 'object' && value !== null) Object.values(Object.freeze(value)).forEach(deepFreeze);

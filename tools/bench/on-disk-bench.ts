@@ -140,8 +140,9 @@ function linesOf(figures: Awaited<ReturnType<typeof measure>>): string[] {
   const samples = (all: number[]) => `${round(median(all))} ms (${all.map(round).join(', ')})`;
   const compared = (all: number[]) =>
     `${samples(all)}; ${megabytes} MB takes ${times(median(restarts.large), median(all))} that`;
-  const pauses = ({ rowsPerSecond, longestPauseMs, elections }: typeof steady) =>
-    `${round(rowsPerSecond)} rows/s, longest pause ${round(longestPauseMs)} ms, ${elections} elections`;
+  const pauses = ({ rowsPerSecond, longestPauseMs, blockedMs, elections }: typeof steady) =>
+    `${round(rowsPerSecond)} rows/s, longest pause ${round(longestPauseMs)} ms, the writers' process blocked ` +
+    `for up to ${round(blockedMs)} ms, ${elections} elections`;
   return [
     `CPU time of a row: ${row.onDisk.toFixed(1)} µs, ${times(row.onDisk, row.baseline)} the ` +
       `${row.baseline.toFixed(1)} µs behind snapshot() and restore()`,

@@ -1,6 +1,7 @@
 /** A member in `npm run bench -- --on-disk`. It runs the manual's SQLite machine, and the writers. */
 
 import { mkdirSync } from 'node:fs';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onDisk, openSession, SessionMachine, type StateMachine } from '../../runtime/entry-points/node.ts';
 import { openNode, trafficWithPeer } from '../../runtime/node/open/open-node.ts';
@@ -98,6 +99,9 @@ async function write({ rows = Infinity, rowsPerSecond = Infinity, untilSave, hot
   let written = 0;
   let acknowledgedMs = before.nowMs;
   let longestPauseMs = 0;
+  // The writers share the event loop with this member, so they also wait while its own save blocks that.
+  const delays = monitorEventLoopDelay();
+  delays.enable();
   const runWriter = async () => {
     while (isWriting && written < rows && !isSaved()) {
       const firstId = hotRows === undefined ? null : 1 + (written % hotRows);
@@ -114,9 +118,10 @@ async function write({ rows = Infinity, rowsPerSecond = Infinity, untilSave, hot
   };
   await Promise.all(Array.from({ length: WRITERS }, runWriter));
   await session.close();
+  delays.disable();
   const seconds = (acknowledgedMs - before.nowMs) / 1000;
   const elections = node.status().currentTerm - before.currentTerm;
-  return { seconds, rowsPerSecond: written / seconds, longestPauseMs, elections };
+  return { seconds, rowsPerSecond: written / seconds, longestPauseMs, blockedMs: delays.max / 1e6, elections };
 }
 
 const calls = {

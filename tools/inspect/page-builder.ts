@@ -10,7 +10,7 @@ const LOADED_LATER =
   '(event|state)-fields|node/|tour|guide|task|script-lines|machines|messages/|.*branches|rules/well-formed|state.ts|.*svg|.*raw';
 
 /** The modules of timeline/ that the first render does not need. */
-const LATER_IN_TIMELINE = 'time-scale|moment|last-step|repeated-messages';
+const LATER_IN_TIMELINE = 'time-scale|moment|last-step';
 
 /** The modules of page/ that the first render needs. */
 const FIRST_PAGE_MODULES =

@@ -41,7 +41,7 @@ async function openInspector(...endpoints: readonly string[]) {
     await leavePage(browser);
     await server.close();
   });
-  return { page, errors, url: server.url };
+  return { page, errors, server, url: server.url };
 }
 
 /** A page that shows this program. */
@@ -49,6 +49,20 @@ async function shown(machine: AnyStateMachine) {
   const opened = await openInspector();
   return { actor: inspected(machine, opened.url).start(), ...opened };
 }
+
+it('keeps nothing of an inspector that has been replaced by another', async () => {
+  const { page, server, url } = await shown(shop);
+  await page.waitForSelector('[data-actor=warehouse]');
+
+  await server.close();
+  const port = Number(new URL(url).port);
+  const next = await InspectorServer.start({ port, servers: [], isAlwaysOn: true, stately: false });
+  onTestFinished(() => next.close());
+  inspected(createMachine({ id: 'newcomer' }), url).start();
+
+  await page.waitForSelector('[data-actor=newcomer]');
+  expect(await page.locator('[data-actor=warehouse]').count()).toBe(0);
+});
 
 it('shows two actors by name, with the messages between them and the guards that decided', async () => {
   const { actor, page, errors } = await shown(shop);

@@ -62,6 +62,12 @@ describe('the sentences of the opening page', () => {
       'Two of five servers are not a majority: they can neither elect a leader nor commit. Start or resume n1.',
     ],
     [
+      'without any server',
+      [...replaced, 'crash n3', 'crash n2', 'crash n4', 'crash n5'],
+      everything,
+      'No server is running. Start or resume n1.',
+    ],
+    [
       'with a majority again',
       [...replaced, 'crash n3', 'crash n2', 'restart n1'],
       everything,

@@ -63,6 +63,8 @@ function withoutMajority({ servers, running, isAnyLinkCut }: Situation): Suggest
       text: 'No majority is connected, so no server can lead, and nothing is committed. Select a server, and reconnect it.',
     };
   const [stopped] = servers.filter((id) => !running.includes(id));
+  if (running.length === 0)
+    return { text: `No server is running. Start or resume ${stopped}.`, server: stopped };
   const left = capitalized(`${share(running, servers)} servers`);
   return {
     text: `${left} ${running.length === 1 ? 'is not a majority: it' : 'are not a majority: they'} can neither elect a leader nor commit. Start or resume ${stopped}.`,

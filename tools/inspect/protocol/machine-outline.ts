@@ -45,7 +45,8 @@ export function outlineOf(definition: string): StateOutline | null {
     const config: unknown = JSON.parse(definition);
     if (!isJson(config)) return null;
     const name = String(config.id ?? 'machine');
-    const ids = idsIn(config, '', String(config.id ?? '(machine)'));
+    const pairs = idsIn(config, '', String(config.id ?? '(machine)'));
+    const ids = { byPath: new Map(pairs), paths: new Map(pairs.map(([path, id]) => [id, path])) };
     return stateOf(config, { path: '', name, isInitial: false, ids });
   } catch {
     return null;
@@ -60,8 +61,8 @@ export const isCutOff = (definition: string): boolean =>
   outlineOf(definition) !== null &&
   CUT_OFF.test(JSON.stringify({ ...JSON.parse(definition), context: null }));
 
-/** The ids of all states by their paths. */
-type Ids = ReadonlyMap<string, string>;
+/** The ids of all states by their paths, and the other way round. */
+type Ids = Readonly<Record<'byPath' | 'paths', ReadonlyMap<string, string>>>;
 
 interface Position {
   readonly path: string;
@@ -71,9 +72,9 @@ interface Position {
 }
 
 /** XState derives the id of a state without one from the id of the machine, not from that of its parent. */
-function idsIn(config: Json, path: string, machineId: string): Ids {
-  const inner = statesOf(config).flatMap(([key, state]) => [...idsIn(state, joined(path, key), machineId)]);
-  return new Map([[path, path === '' ? machineId : textOf(config.id) || `${machineId}.${path}`], ...inner]);
+function idsIn(config: Json, path: string, machineId: string): [path: string, id: string][] {
+  const inner = statesOf(config).flatMap(([key, state]) => idsIn(state, joined(path, key), machineId));
+  return [[path, path === '' ? machineId : textOf(config.id) || `${machineId}.${path}`], ...inner];
 }
 
 const joined = (path: string, key: string) => (path === '' ? key : `${path}.${key}`);
@@ -93,7 +94,7 @@ function stateOf(config: Json, position: Position): StateOutline {
     description: textOf(config.description),
     entry: namesOf(config.entry),
     exit: namesOf(config.exit),
-    invoked: invokedIn(config, ids.get(path) ?? ''),
+    invoked: invokedIn(config, ids.byPath.get(path) ?? ''),
     transitions: transitionsOf(config, position),
     children: states.map(([key, state]) =>
       stateOf(state, {
@@ -121,7 +122,7 @@ function initialOf({ initial }: Json): unknown {
 function transitionsOf(config: Json, position: Position): readonly TransitionOutline[] {
   const { after, on, always, onDone, invoke } = config;
   const { path, ids } = position;
-  const id = ids.get(path) ?? '';
+  const id = ids.byPath.get(path) ?? '';
   const invoked = invokedIn(config, id);
   const listed = (name: string, event: string, given: unknown) =>
     listOf(given).map((one) =>
@@ -175,11 +176,10 @@ function targetPath(target: string, path: string, ids: Ids): string {
   if (target.startsWith('.')) return joined(path, target.slice(1));
   if (!target.startsWith('#')) return joined(path.split('.').slice(0, -1).join('.'), target);
   const name = target.slice(1);
-  const pathOf = (id: string) => [...ids].find(([, each]) => each === id)?.[0];
   let id = name;
-  while (id !== '' && pathOf(id) === undefined) id = id.slice(0, Math.max(0, id.lastIndexOf('.')));
+  while (id !== '' && !ids.paths.has(id)) id = id.slice(0, Math.max(0, id.lastIndexOf('.')));
   const rest = name.slice(id.length + 1);
-  const found = pathOf(id) ?? '';
+  const found = ids.paths.get(id) ?? '';
   return rest === '' ? found : joined(found, rest);
 }
 

@@ -28,7 +28,9 @@ export class Availability {
       this.#states.add(number, kind === 'down' ? 'down' : 'paused');
       this.#changedMs = timeMs;
     }
-    if (kind === 'disconnected' || kind === 'down') this.isDisconnected.add(number, kind === 'disconnected');
+    // A paused server is silent too, but takes no steps that could be missing.
+    const isLost = kind === 'disconnected' && this.at(number) !== 'paused';
+    if (isLost || kind === 'down') this.isDisconnected.add(number, isLost);
     // After a start, the server's next step normally marks it as up. So the note only has an effect if that
     // step arrived before it.
     const hasStarted = kind === 'up' && this.#lastStep > this.#states.lastChangeAt(number);

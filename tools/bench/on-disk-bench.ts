@@ -111,26 +111,29 @@ function measureCluster(program: Program, first: Member) {
   return withMember(program, joining('n2', first), async (second) => {
     const joins = [await measureJoin(first, second)];
     return await withMember(program, joining('n3', second), async (third) => {
-      const leader = (await first.ask('isLeader')) ? first : second;
-      joins.push(await measureJoin(leader, third));
+      const [leader, other] = (await first.ask('isLeader')) ? [first, second] : [second, first];
+      joins.push(await measureJoin(leader, third, other));
       progress('three members under full load');
       return { joins, steady: await leader.ask('write', { rows: RECENT_ROWS }) };
     });
   });
 }
 
-async function measureJoin(leader: Member, joiner: Member) {
+/** A join ends with the save that it has delayed on the leader. `other` is a member that only looks on. */
+async function measureJoin(leader: Member, joiner: Member, other?: Member) {
   const { id, peers } = joiner.program.options;
   progress(`${id} joins`);
   const add = async () => {
     await leader.ask('add', id, defined(peers[id]));
     await joiner.ask('joined');
-    await leader.ask('stopWriting');
+    await leader.ask('saved');
+    await Promise.all([leader.ask('stopWriting'), other?.ask('stopWriting')]);
   };
-  const [writes] = await Promise.all([leader.ask('write', { rowsPerSecond: JOIN_ROWS_PER_SECOND }), add()]);
+  const load = { rowsPerSecond: JOIN_ROWS_PER_SECOND };
+  const [writes, otherMs] = await Promise.all([leader.ask('write', load), other?.ask('probe'), add()]);
   const dataBytes = await joiner.ask('dataBytes');
   const leaderRssBytes = (await leader.ask('usage')).peakRssBytes;
-  return { id, writes, dataBytes, leaderRssBytes, ...(await joiner.ask('usage')) };
+  return { id, writes, otherMs, dataBytes, leaderRssBytes, ...(await joiner.ask('usage')) };
 }
 
 function linesOf(figures: Awaited<ReturnType<typeof measure>>): string[] {
@@ -149,10 +152,11 @@ function linesOf(figures: Awaited<ReturnType<typeof measure>>): string[] {
     `CPU time of a restart with ${megabytes} MB: ${samples(restarts.large)}`,
     `  20 MB, same recent writes: ${compared(restarts.small)}`,
     `  20 MB, just loaded: ${compared(restarts.justLoaded)}`,
-    ...joins.flatMap(({ id, writes, peakRssBytes, receivedBytes, dataBytes, leaderRssBytes }) => [
+    ...joins.flatMap(({ id, writes, otherMs, peakRssBytes, receivedBytes, dataBytes, leaderRssBytes }) => [
       `${id} joins in ${writes.seconds.toFixed(1)} s: peak RSS ${round(peakRssBytes / 1e6)} MB, ` +
         `is sent ${times(receivedBytes, dataBytes)} the data`,
       `  meanwhile: ${pauses(writes)}; the leader's peak RSS so far is ${round(leaderRssBytes / 1e6)} MB`,
+      ...(otherMs === undefined ? [] : [`  the slowest write of the other member took ${round(otherMs)} ms`]),
     ]),
     `Three members, full load: ${pauses(steady)}`,
   ];

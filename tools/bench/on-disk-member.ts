@@ -30,6 +30,7 @@ const WRITERS = 16;
 const ROWS_PER_COMMAND = 20;
 const CHUNK_BYTES = 256 * 1024;
 const POLL_MS = 50;
+const PROBE_INTERVAL_MS = 20;
 
 const { example, isBaseline, ...options } = workerOptions<OnDiskMemberOptions>();
 const { SqliteMachine, migrate, read, sql, write: writeRows } = await importSqliteExample(example);
@@ -121,11 +122,33 @@ async function write({ rows = Infinity, rowsPerSecond = Infinity, untilSave, hot
   delays.disable();
   const seconds = (acknowledgedMs - before.nowMs) / 1000;
   const elections = node.status().currentTerm - before.currentTerm;
-  return { seconds, rowsPerSecond: written / seconds, longestPauseMs, blockedMs: delays.max / 1e6, elections };
+  return {
+    seconds,
+    rowsPerSecond: written / seconds,
+    longestPauseMs,
+    blockedMs: delays.max / 1e6,
+    elections,
+  };
+}
+
+/** Writes one small row at a time until `stopWriting`. Returns the longest latency. */
+async function probe(): Promise<number> {
+  isWriting = true;
+  const session = await openSession(node);
+  let longestMs = 0;
+  while (isWriting) {
+    const beganMs = performance.now();
+    await writeRows(session, sql`REPLACE INTO items VALUES (0, ${String(beganMs)})`);
+    longestMs = Math.max(longestMs, performance.now() - beganMs);
+    await pause(PROBE_INTERVAL_MS);
+  }
+  await session.close();
+  return longestMs;
 }
 
 const calls = {
   write,
+  probe,
   cpuMs,
   stopWriting() {
     isWriting = false;
@@ -143,6 +166,11 @@ const calls = {
       return voters.includes(node.id) && !oldVoters?.length;
     };
     while (!isVoter() || !node.isReady()) await pause(POLL_MS);
+  },
+  /** Waits until all that this member has applied so far is saved. That needs further writes. */
+  async saved() {
+    const { lastApplied } = node.status();
+    while (node.status().snapshotIndex < lastApplied) await pause(POLL_MS);
   },
   usage() {
     const received = Object.keys(options.peers).map((id) => trafficWithPeer(node, id)?.receivedBytes ?? 0);

@@ -4,6 +4,12 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import type { Transport } from '../../raft/transport/transport.ts';
 
+/** A server drops its messages to the servers in `to`, and those from the servers in `from`. */
+interface CutPeers {
+  readonly to: readonly string[];
+  readonly from: readonly string[];
+}
+
 /** Simulates a network partition around one server. Each direction of a link can be cut separately. */
 export class CutLinks {
   #to: ReadonlySet<string> = new Set();
@@ -13,6 +19,10 @@ export class CutLinks {
   replace(to: readonly string[], from: readonly string[]): void {
     this.#to = new Set(to);
     this.#from = new Set(from);
+  }
+
+  get current(): CutPeers {
+    return { to: [...this.#to], from: [...this.#from] };
   }
 
   /**
@@ -52,6 +62,8 @@ export type FaultRequest =
 export interface ServedFaults {
   /** Injects the fault. Rejects with a RaftError that gives the reason if that is not possible. */
   obey(order: FaultRequest): Promise<void>;
+  /** The links that are cut now, for `GET /faults`. */
+  cuts?(): CutPeers;
 }
 
 const triggers = {
@@ -68,5 +80,6 @@ export function servedFaults(node: RaftNode, cuts: CutLinks): ServedFaults {
       else if (given.order === 'transfer') await node.transferLeadership(given.to);
       else node.trigger({ type: triggers[given.order] });
     },
+    cuts: () => cuts.current,
   };
 }

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
+import { CutLinks, servedFaults } from '../../../runtime/node/base/faults.ts';
 import { openNode } from '../../../runtime/node/open/open-node.ts';
 import type { TlsOptions } from '../../../runtime/node/tls/tls-options.ts';
 import { LiveTrace } from '../../../runtime/node/trace/live-trace.ts';
@@ -25,17 +26,17 @@ export interface WatchedNode {
 }
 
 /** `port` is the client port; 0 takes a free one. `tls` is for clients; null: they connect without it. */
-export async function watchedNode(port = 0, tls: TlsOptions | null = null): Promise<WatchedNode> {
+export async function watchedNode(port = 0, tls: TlsOptions | null = null, id = 'n1'): Promise<WatchedNode> {
   const directory = newDirectory();
   const tracePath = join(directory, 'n1.ndjson');
   const trace = await openTrace(tracePath);
   const live = new LiveTrace(trace.core);
   const stateMachine = new KeyValueMachine();
   const node = await openNode({
-    id: 'n1',
+    id,
     dataDir: join(directory, 'n1'),
     clusterToken: 'watched',
-    peers: { n1: `127.0.0.1:${await freePortRun(1)}` },
+    peers: { [id]: `127.0.0.1:${await freePortRun(1)}` },
     stateMachine,
     machineVersion: STORE_VERSION,
     core: live.core,
@@ -44,6 +45,7 @@ export async function watchedNode(port = 0, tls: TlsOptions | null = null): Prom
   const options = {
     node: served,
     trace: servedTrace(live, node),
+    faults: servedFaults(node, new CutLinks()),
     host: '127.0.0.1',
     port,
     ...(tls && { tls }),

@@ -5,7 +5,14 @@ import { isCut, partitionNote } from '../protocol/cut-links.ts';
 import type { ClusterNote, Partition } from '../protocol/inspection.ts';
 import { clientNote, readResponse, type SentRequest } from './client-notes.ts';
 import { type LiveCommand, parseLiveCommand } from './live-command.ts';
-import { type ControlledServer, put, read, requestFault, UnreachableServerError } from './server-requests.ts';
+import {
+  type ControlledServer,
+  linksCutBy,
+  put,
+  read,
+  requestFault,
+  UnreachableServerError,
+} from './server-requests.ts';
 
 export interface LiveControlsOptions {
   /** The servers whose traces are currently being streamed. */
@@ -59,6 +66,26 @@ export class LiveControls {
   noticeUp(server: ControlledServer): void {
     const { sides, cuts } = this.#cuts;
     if (sides.length + cuts.length > 0) void this.#sendCutsToAll([server]);
+  }
+
+  /** Adopts the links that the servers cut now, because another inspector may have changed them. */
+  async refreshCuts(): Promise<void> {
+    const sending = this.#sendingCuts;
+    await sending;
+    const servers = this.#options.servers();
+    // A server that has restarted is not asked before `noticeUp` has sent it the cuts.
+    const reports = await Promise.all(servers.map((one) => (one.isUp === false ? null : linksCutBy(one))));
+    if (sending !== this.#sendingCuts) return;
+    const links = servers.flatMap(({ name: from }, sender) =>
+      servers.map(({ name: to }, receiver) => {
+        const [link, wasCut] = [`${from}->${to}`, isCut(this.#cuts, from, to)];
+        const ends = [reports[sender], reports[receiver]].filter((report) => report != null);
+        return { link, wasCut, isCutNow: ends.length === 0 ? wasCut : ends.flat().includes(link) };
+      }),
+    );
+    if (links.every(({ wasCut, isCutNow }) => wasCut === isCutNow)) return;
+    this.#cuts = { sides: [], cuts: links.filter(({ isCutNow }) => isCutNow).map(({ link }) => link) };
+    this.#options.notify(partitionNote(this.#cuts));
   }
 
   /** Serializes the updates, so that an older one cannot overwrite a newer one. */

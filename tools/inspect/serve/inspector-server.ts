@@ -83,6 +83,7 @@ export class InspectorServer {
   /** The notes that belong to no server or program. */
   readonly #notes: InspectionSource;
   readonly #controls: LiveControls | null;
+  readonly #cutsTimer = setInterval(() => void this.#controls?.refreshCuts(), 1000).unref();
   readonly #traces: TraceRoutes;
   /** Polls the cluster for the Health view. Null if there are neither servers nor hosts to poll. */
   readonly #health: HealthWatch | null;
@@ -116,6 +117,7 @@ export class InspectorServer {
   }
 
   async close(): Promise<void> {
+    clearInterval(this.#cutsTimer);
     this.#health?.close();
     this.#unfollowServers();
     for (const socket of this.#sockets.clients) socket.terminate();

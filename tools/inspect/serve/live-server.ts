@@ -13,7 +13,7 @@ export interface LiveServerOptions {
   readonly hub: InspectionHub;
   readonly server: WatchedServer;
   readonly nowMs: () => number;
-  /** Called when the trace begins, and when it begins again after a failure. */
+  /** Called when the trace begins after a failure. */
   readonly onUp?: (server: LiveServer) => void;
 }
 
@@ -72,6 +72,10 @@ export class LiveServer {
 
   get ids(): ReadonlyMap<string, string> {
     return this.#ids;
+  }
+
+  get isUp(): boolean {
+    return this.#state === 'up';
   }
 
   /** Reports that the inspector has killed the server, which the end of a stream alone does not show. */
@@ -173,9 +177,10 @@ export class LiveServer {
   #noticeUp(): void {
     this.#silence.refresh();
     if (this.#state === 'up' || this.#state === 'killed') return;
-    if (this.#state !== 'new')
-      this.#note({ kind: 'up', server: this.#name, text: `${this.#name} is sending its trace again.` });
+    const isFirst = this.#state === 'new';
     this.#state = 'up';
+    if (isFirst) return;
+    this.#note({ kind: 'up', server: this.#name, text: `${this.#name} is sending its trace again.` });
     this.#options.onUp?.(this);
   }
 

@@ -37,6 +37,10 @@ export async function serveFaults(
   };
   if (faults === null) return refuse(403, Code.PermissionDenied, NOT_ALLOWED);
   if (!isLocalRequest(request)) return refuse(403, Code.PermissionDenied, NOT_LOCAL);
+  if (request.method === 'GET' && faults.cuts !== undefined) {
+    request.resume();
+    return sendJson(response, 200, faults.cuts());
+  }
   if (request.method !== 'POST') return refuse(405, Code.Unimplemented, NOT_POSTED);
   const { data, error } = faultRequest.safeParse(fromJson((await readBody(request, MAX_BODY_BYTES)) ?? ''));
   if (error !== undefined)

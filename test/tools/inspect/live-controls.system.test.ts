@@ -186,7 +186,9 @@ describe('the controls of a live cluster', () => {
     ['cut n1 n2', 'Usage: cut n1->n2'],
     ['partition n1', 'Usage: partition n1 n2 | n3'],
     ['elect', 'Usage: elect n1'],
-    ['propose n1 color', 'Usage: propose n1 "key=value"'],
+    ['propose n1', 'Usage: propose n1 "key=value"'],
+    ['propose n1 "color"', 'there is no "=". Type key=value, such as x=1.'],
+    ['propose n1 ""', 'there is no "=". Type key=value, such as x=1.'],
     ['read n1 "color', 'Usage: read n1 [key]'],
   ])('refuse `%s` with a reason', (command, words) => {
     expect(() => parseLiveCommand(command)).toThrow(words);

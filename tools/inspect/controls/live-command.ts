@@ -50,7 +50,7 @@ function commandOf(verb: string, words: readonly string[]): LiveCommand | null {
   if (server === undefined || more.length > 0) return null;
   if (verb === 'transfer') return { verb, server, target: word ?? null };
   if (verb === 'read') return readOf(server, unquoted(word ?? DEFAULT_KEY));
-  if (verb === 'propose') return putOf(server, unquoted(word ?? ''));
+  if (verb === 'propose') return word === undefined ? null : putOf(server, unquoted(word));
   if (word !== undefined) return null;
   return verb === 'cut' || verb === 'mend' ? linkIn(verb, server) : { verb: verb as ServerVerb, server };
 }
@@ -71,10 +71,12 @@ function partitionOf(words: readonly string[]): LiveCommand | null {
 const readOf = (server: string, key: string | null): LiveCommand | null =>
   key === null ? null : { verb: 'read', server, key };
 
-/** The key ends at the first `=`. */
+/** The key ends at the first `=`. Throws without one: the user of the client's field has typed no command. */
 function putOf(server: string, pair: string | null): LiveCommand | null {
-  const [, key, value = ''] = /^([^=]*)=(.*)$/s.exec(pair ?? '') ?? [];
-  return key === undefined ? null : { verb: 'propose', server, key, value };
+  if (pair === null) return null;
+  const [, key, value = ''] = /^([^=]*)=(.*)$/s.exec(pair) ?? [];
+  if (key === undefined) throw new Error('Cannot put: there is no "=". Type key=value, such as x=1.');
+  return { verb: 'propose', server, key, value };
 }
 
 /** Null if the word begins with a quotation mark, but is not a JSON string. */

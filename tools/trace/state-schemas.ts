@@ -25,7 +25,20 @@ interface Reading {
 
 const nonFinite = z.enum(['Infinity', '-Infinity', 'NaN']).transform(Number);
 const number = z.union([z.number(), nonFinite], 'expected number');
-const bytes = z.object({ base64: z.string() }).transform(({ base64 }) => bytesOf(base64));
+const bytes = z
+  .object({ base64: z.string(), size: z.number().optional() })
+  .transform(({ base64, size }) => tracedBytes(base64, size));
+
+/** Longer than any command or snapshot chunk. */
+const zeros = new Uint8Array(8 * 1024 * 1024);
+
+/**
+ * Decodes a byte string. It has a `size` if the inspector has truncated it. The protocol reads only its length,
+ * so shared zeros stand in for it.
+ */
+export function tracedBytes(base64: string, size: unknown): Uint8Array {
+  return typeof size === 'number' ? zeros.subarray(0, size) : bytesOf(base64);
+}
 
 /** One field of the state, where a trace has it outside a gap line. */
 export function stateField<Name extends keyof ServerState>(name: Name) {

@@ -11,6 +11,7 @@ import {
   TracingCore,
   type TracingOptions,
 } from '../../raft/trace/tracing-core.ts';
+import { withOmittedEntries } from './omitted-entries.ts';
 import { tracingDependencies } from './open-trace.ts';
 import { type StreamSink, TraceStream } from './trace-stream.ts';
 
@@ -123,7 +124,8 @@ export class WatchedCore implements ServerCore {
    * Starts tracing to one more output. Call this between two steps of a running server. Returns a function
    * that stops this trace.
    */
-  watch(output: TraceOutput, joined: Omit<JoinedIncarnation, 'steps'>): () => void {
+  watch(given: TraceOutput, joined: Omit<JoinedIncarnation, 'steps'>): () => void {
+    const output = withOmittedEntries(given, this.log, joined.entries);
     if (this.#tracing === null) this.#tracing = this.#join(output, joined);
     else this.#tracing.addOutput(output, this.#server as Server, joined.entries);
     return () => {

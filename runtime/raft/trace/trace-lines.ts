@@ -62,6 +62,20 @@ export interface IncarnationLine {
     readonly logStart: LogPosition;
     readonly lastLogIndex: number;
   };
+  /**
+   * The entries up to `image.logStart` that the server has, but a stream leaves out. Absent if there are none,
+   * or more than MAX_OMITTED_ENTRIES.
+   */
+  readonly omitted?: readonly OmittedRun[];
+}
+
+/** Bounds the time for which a new stream blocks the server, and the memory that its reader needs. */
+export const MAX_OMITTED_ENTRIES = 250_000;
+
+/** Consecutive entries of one term and kind. */
+export interface OmittedRun extends Pick<LogEntry, 'term' | 'kind'> {
+  /** The size of each command, in bytes. */
+  readonly sizes: number[];
 }
 
 /** Entries of the log, in order, directly after a life line or a gap line. */

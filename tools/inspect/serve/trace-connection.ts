@@ -110,12 +110,24 @@ async function* batchesOf(
 ): AsyncGenerator<readonly TraceLine[]> {
   const decoder = new TextDecoder();
   let rest = '';
+  /** The number of characters, without padding, that were dropped from the current value. */
+  let dropped = 0;
+  const truncated = (_value: string, kept: string, more: string, quote: string) => {
+    dropped += more.length;
+    if (quote === '') return kept;
+    const size = LIVE_COMMAND_BYTES + Math.floor((dropped * 3) / 4);
+    dropped = 0;
+    return `${kept}","size":${size}`;
+  };
   for await (const chunk of body) {
     // If the text so far ends inside a truncated value, a chunk without a quotation mark only continues that
     // value, and can be skipped.
-    if (isInLongValue(rest) && !chunk.includes(QUOTE)) continue;
+    if (isInLongValue(rest) && !chunk.includes(QUOTE) && chunk.at(-1) !== PADDING) {
+      dropped += chunk.length;
+      continue;
+    }
     const text = rest + decoder.decode(chunk, { stream: true });
-    const lines = text.replace(longValues, '$1').split('\n');
+    const lines = text.replace(longValues, truncated).split('\n');
     rest = lines.pop() ?? '';
     yield lines.map((line) => JSON.parse(withNames(line)) as TraceLine);
   }
@@ -124,12 +136,13 @@ async function* batchesOf(
 /**
  * Base64 values are truncated to this length. Only their beginning is displayed, and large values would keep
  * this process and the browser busy for seconds. It is a multiple of 4, so that the base64 decodes to whole
- * bytes.
+ * bytes. A truncated value gets its `size`, because guards depend on it.
  */
 const KEPT_CHARACTERS = (LIVE_COMMAND_BYTES / 3) * 4;
 const VALUE = '"base64":"';
-const longValues = new RegExp(`(${VALUE}[^"]{${KEPT_CHARACTERS}})[^"]+`, 'g');
+const longValues = new RegExp(`(${VALUE}[^"=]{${KEPT_CHARACTERS}})([^"=]*)=*("(?!,"size")|$)`, 'g');
 const QUOTE = '"'.charCodeAt(0);
+const PADDING = '='.charCodeAt(0);
 
 const isInLongValue = (text: string) =>
   text.length > KEPT_CHARACTERS && text.endsWith(VALUE, text.length - KEPT_CHARACTERS);

@@ -13,6 +13,7 @@ import {
   type DecodedGap,
   type DecodedLife,
   decodeLine,
+  omittedEntries,
   stateAfterGap,
 } from '../../trace/decode-line.ts';
 import { MalformedTrace } from '../../trace/malformed.ts';
@@ -127,7 +128,10 @@ export class TracedServer {
 
   #log(): readonly LogEntry[] {
     if (this.#known.kind === 'live') return this.#known.server.log;
-    return this.#known.kind === 'boot' ? bootServerState(this.#known.image).log : [];
+    if (this.#known.kind !== 'boot' || this.#beginning === null) return [];
+    // Not the log after a boot: a running server may keep entries that its snapshot covers.
+    const start = this.#beginning.image.logStart.index;
+    return omittedEntries(this.#beginning).concat(this.#known.image.log.filter(({ index }) => index > start));
   }
 
   #load(line: LineOf<'log'>): void {

@@ -1,0 +1,3 @@
+/** Compares more runs. */
+
+import './short-log-claims.system.test.ts';

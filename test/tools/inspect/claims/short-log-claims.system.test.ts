@@ -1,0 +1,102 @@
+/** To replay a failure, run this file with `-t 'seed 17$'`. */
+
+import { expect, test } from 'vitest';
+import type { Server, StepEffects } from '../../../../generated/server/role.ts';
+import { WatchedCore } from '../../../../runtime/node/trace/live-trace.ts';
+import { generatedCore } from '../../../../runtime/raft/server-core.ts';
+import { MAX_OMITTED_ENTRIES } from '../../../../runtime/raft/trace/trace-lines.ts';
+import { commandBytesOf } from '../../../../spec/log-record.ts';
+import { copyServerState } from '../../../../spec/state.ts';
+import type { LogEntry, LogIndex } from '../../../../spec/vocabulary.ts';
+import { explain } from '../../../../tools/inspect/why/explain.ts';
+import { ServerReplay } from '../../../../tools/inspect/why/replay.ts';
+import { recordEffectCalls } from '../../../../tools/lib/chart/effect-call.ts';
+import { toBase64 } from '../../../../tools/trace/base64.ts';
+import { byTier } from '../../../setup/tier.ts';
+import { RandomRun } from './random-run.ts';
+import type { TrueStep } from './truth.ts';
+
+const seeds = Array.from({ length: byTier({ system: 8, long: 300 }) }, (_, at) => at + 1);
+const END_MS = 3000;
+
+test.each(seeds)('a stream that omits entries explains steps as the whole log does, seed %i', (seed) => {
+  const simulation = new RandomRun(seed);
+  const { playground, random } = simulation;
+  while (playground.nowMs < END_MS) simulation.step(0.1, END_MS);
+
+  for (const life of livesIn(simulation.truth.steps)) {
+    const steps = life.slice(random.below(life.length));
+    const [first, ...later] = steps as [TrueStep, ...TrueStep[]];
+    const short = replayOfStream(first.after, later, random.below(3));
+    const whole = replayOfStream(first.after, later, Number.MAX_SAFE_INTEGER);
+
+    for (const [at, { after: truth }] of steps.slice(0, -1).entries()) {
+      expect(withoutCommands(beforeStep(short, at + 1).server)).toEqual(withoutCommands(truth));
+      if (random.chance(0.2)) expect(explained(short, at + 1)).toEqual(explained(whole, at + 1));
+    }
+  }
+});
+
+test.each([
+  [MAX_OMITTED_ENTRIES, 'step'],
+  [MAX_OMITTED_ENTRIES + 1, 'unknown'],
+])('after %i omitted entries, the state is of the kind "%s"', (length, kind) => {
+  const { truth } = electedRun();
+  const [last, next] = truth.steps.filter(({ server }) => server === 'n2').slice(-2) as [TrueStep, TrueStep];
+  const entry = last.after.log[0] as LogEntry;
+  const log = Array.from({ length }, (_, at) => ({ ...entry, index: (at + 1) as LogIndex }));
+
+  const replay = replayOfStream({ ...last.after, log }, [next], 0);
+
+  expect(replay.before({ life: 0, step: 1 }).kind).toBe(kind);
+});
+
+function beforeStep(replay: ServerReplay, step: number) {
+  const before = replay.before({ life: 0, step });
+  if (before.kind !== 'step') throw new Error(`Step ${step}: ${JSON.stringify(before)}`);
+  return before;
+}
+
+function explained(replay: ServerReplay, step: number) {
+  const { server, event } = beforeStep(replay, step);
+  return explain(server, event);
+}
+
+function electedRun(): RandomRun {
+  const simulation = new RandomRun(1);
+  for (const command of ['elect n1', 'settle']) simulation.playground.perform(command);
+  return simulation;
+}
+
+/** The steps of each server, from each start to the next. */
+function livesIn(steps: readonly TrueStep[]): readonly TrueStep[][] {
+  const lives: TrueStep[][] = [];
+  for (const step of steps)
+    if (step.event === null) lives.push([step]);
+    else lives.findLast(([start]) => start?.server === step.server)?.push(step);
+  return lives;
+}
+
+/** Replays the stream of a server in this state, which begins with its last `entries` entries. */
+function replayOfStream(state: Server, steps: readonly TrueStep[], entries: number): ServerReplay {
+  const replay = new ServerReplay();
+  const effects = recordEffectCalls<StepEffects>(() => {});
+  const running = { start: () => copyServerState(state), step: generatedCore.step };
+  const core = new WatchedCore({ core: running, nowMs: () => 0, base64: toBase64, version: 'test' });
+  const server = core.start(state, effects);
+  const append = (line: string) => {
+    replay.take(JSON.parse(line));
+    return true;
+  };
+  const appendSeries = (lines: Iterator<string>) => {
+    for (let next = lines.next(); next.done !== true; next = lines.next()) append(next.value);
+  };
+  core.watch({ append, appendSeries, hasRoom: true }, { timers: [], entries });
+  for (const { event } of steps) if (event !== null) core.step(server, event, effects);
+  return replay;
+}
+
+const withoutCommands = (server: Server) => ({
+  ...server,
+  log: server.log.map((entry) => [entry.index, entry.term, entry.kind, commandBytesOf(entry)].join()),
+});

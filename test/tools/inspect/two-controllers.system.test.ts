@@ -74,6 +74,16 @@ it.each(['have restarted', 'do not report cuts'])('a cut stays drawn if its serv
   expect(drawn()).toEqual([{ from: 'n1', to: 'n2' }]);
 });
 
+it('a cut that only one end reports is drawn with the name of the other', async () => {
+  const servers = await Promise.all(names.map((name) => startServer(name)));
+  const { controls, drawn } = controllerOf(servers.map((one) => ({ ...one, isUp: one.name !== 'n3' })));
+  await controllerOf(servers).controls.perform('cut n1->n3');
+
+  await controls.refreshCuts();
+
+  expect(drawn()).toEqual([{ from: 'n1', to: 'n3' }]);
+});
+
 it('an inspector stops drawing its cut after another one has healed it', async () => {
   const nodes = await Promise.all(['n1', 'n2'].map((name) => watchedNode(0, null, name)));
   const servers = nodes.map(({ url }, at) => ({ name: `n${at + 1}`, endpoint: url }));

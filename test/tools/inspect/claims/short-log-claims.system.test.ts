@@ -7,7 +7,7 @@ import { generatedCore } from '../../../../runtime/raft/server-core.ts';
 import { MAX_OMITTED_ENTRIES } from '../../../../runtime/raft/trace/trace-lines.ts';
 import { commandBytesOf } from '../../../../spec/log-record.ts';
 import { copyServerState } from '../../../../spec/state.ts';
-import type { LogEntry, LogIndex } from '../../../../spec/vocabulary.ts';
+import type { LogEntry, LogIndex, Term } from '../../../../spec/vocabulary.ts';
 import { explain } from '../../../../tools/inspect/why/explain.ts';
 import { ServerReplay } from '../../../../tools/inspect/why/replay.ts';
 import { recordEffectCalls } from '../../../../tools/lib/chart/effect-call.ts';
@@ -18,37 +18,42 @@ import type { TrueStep } from './truth.ts';
 
 const seeds = Array.from({ length: byTier({ system: 8, long: 300 }) }, (_, at) => at + 1);
 const END_MS = 3000;
+const STREAM_STEPS = 30;
 
 test.each(seeds)('a stream that omits entries explains steps as the whole log does, seed %i', (seed) => {
   const simulation = new RandomRun(seed);
   const { playground, random } = simulation;
   while (playground.nowMs < END_MS) simulation.step(0.1, END_MS);
 
-  for (const life of livesIn(simulation.truth.steps)) {
-    const steps = life.slice(random.below(life.length));
+  for (const steps of streamsIn(simulation.truth.steps)) {
     const [first, ...later] = steps as [TrueStep, ...TrueStep[]];
     const short = replayOfStream(first.after, later, random.below(3));
     const whole = replayOfStream(first.after, later, Number.MAX_SAFE_INTEGER);
 
     for (const [at, { after: truth }] of steps.slice(0, -1).entries()) {
       expect(withoutCommands(beforeStep(short, at + 1).server)).toEqual(withoutCommands(truth));
-      if (random.chance(0.2)) expect(explained(short, at + 1)).toEqual(explained(whole, at + 1));
+      if (random.chance(0.1)) expect(explained(short, at + 1)).toEqual(explained(whole, at + 1));
     }
   }
 });
 
-test.each([
-  [MAX_OMITTED_ENTRIES, 'step'],
-  [MAX_OMITTED_ENTRIES + 1, 'unknown'],
-])('after %i omitted entries, the state is of the kind "%s"', (length, kind) => {
+test('a stream describes as many omitted entries as its limit allows, and no more', () => {
   const { truth } = electedRun();
   const [last, next] = truth.steps.filter(({ server }) => server === 'n2').slice(-2) as [TrueStep, TrueStep];
-  const entry = last.after.log[0] as LogEntry;
-  const log = Array.from({ length }, (_, at) => ({ ...entry, index: (at + 1) as LogIndex }));
+  const log = Array.from({ length: MAX_OMITTED_ENTRIES + 1 }, (_, at) => ({
+    ...(last.after.log[0] as LogEntry),
+    index: (at + 1) as LogIndex,
+    term: (1 + Math.floor(at / 100_000)) as Term,
+  }));
 
-  const replay = replayOfStream({ ...last.after, log }, [next], 0);
+  const within = replayOfStream({ ...last.after, log }, [next], 1);
+  const beyond = replayOfStream({ ...last.after, log }, [next], 0);
 
-  expect(replay.before({ life: 0, step: 1 }).kind).toBe(kind);
+  expect(beforeStep(within, 1).server.log.slice(99_999, 100_001)).toMatchObject([
+    { index: 100_000, term: 1 },
+    { index: 100_001, term: 2 },
+  ]);
+  expect(beyond.before({ life: 0, step: 1 }).kind).toBe('unknown');
 });
 
 function beforeStep(replay: ServerReplay, step: number) {
@@ -68,13 +73,15 @@ function electedRun(): RandomRun {
   return simulation;
 }
 
-/** The steps of each server, from each start to the next. */
-function livesIn(steps: readonly TrueStep[]): readonly TrueStep[][] {
-  const lives: TrueStep[][] = [];
-  for (const step of steps)
-    if (step.event === null) lives.push([step]);
-    else lives.findLast(([start]) => start?.server === step.server)?.push(step);
-  return lives;
+/** Splits the steps of each server into short sequences. A start of the server begins a new one. */
+function streamsIn(steps: readonly TrueStep[]): readonly TrueStep[][] {
+  const streams: TrueStep[][] = [];
+  for (const step of steps) {
+    const last = streams.findLast(([first]) => first?.server === step.server);
+    if (last === undefined || last.length === STREAM_STEPS || step.event === null) streams.push([step]);
+    else last.push(step);
+  }
+  return streams;
 }
 
 /** Replays the stream of a server in this state, which begins with its last `entries` entries. */

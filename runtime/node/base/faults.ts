@@ -13,16 +13,19 @@ interface CutPeers {
 /** Simulates a network partition around one server. Each direction of a link can be cut separately. */
 export class CutLinks {
   #to: ReadonlySet<string> = new Set();
+  #wasTold = false;
   #from: ReadonlySet<string> = new Set();
 
   /** Sets the cut links: messages to the servers in `to` and from those in `from` are dropped. */
   replace(to: readonly string[], from: readonly string[]): void {
     this.#to = new Set(to);
     this.#from = new Set(from);
+    this.#wasTold = true;
   }
 
-  get current(): CutPeers {
-    return { to: [...this.#to], from: [...this.#from] };
+  /** Null before the first `replace`, so that a server that has restarted does not pass for a healed one. */
+  get current(): CutPeers | null {
+    return this.#wasTold ? { to: [...this.#to], from: [...this.#from] } : null;
   }
 
   /**
@@ -63,7 +66,7 @@ export interface ServedFaults {
   /** Injects the fault. Rejects with a RaftError that gives the reason if that is not possible. */
   obey(order: FaultRequest): Promise<void>;
   /** The links that are cut now, for `GET /faults`. */
-  cuts?(): CutPeers;
+  cuts?(): CutPeers | null;
 }
 
 const triggers = {

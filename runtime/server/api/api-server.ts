@@ -37,7 +37,7 @@ import { parserScaleFor } from './http/rpc/field-limits.ts';
 import { type RpcHandler, rpcHandlers } from './http/rpc/rpc-handler.ts';
 import { isGrpc, respondUnimplemented } from './http/unimplemented.ts';
 import { serveFaults } from './pages/fault-page.ts';
-import { gatedTrace, ruleOfTrace } from './pages/gated-trace.ts';
+import { gatedTrace, knowsAuth, ruleOfTrace } from './pages/gated-trace.ts';
 import { countersOf, type ServerCounters } from './pages/metrics/server-counters.ts';
 import { serveMetrics } from './pages/metrics-page.ts';
 import { probeAt, serveProbe } from './pages/probe-pages.ts';
@@ -277,7 +277,7 @@ export class ApiServer {
     if (path === '/trace') return this.#trace === null ? undefined : ruleOfTrace(this.#trace, hasRecovered);
     if (this.#faults === null) return undefined;
     // A partitioned server has no quorum, but must accept the request that heals the partition.
-    return hasRecovered ? { needs: root, freshness: 'diagnostic' } : ADMINISTRATION;
+    return knowsAuth(this.#trace, hasRecovered) ? { needs: root, freshness: 'diagnostic' } : ADMINISTRATION;
   }
 
   async #servePage(path: string, { method, url = '' }: CallRequest, response: CallResponse): Promise<void> {

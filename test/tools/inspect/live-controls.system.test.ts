@@ -77,19 +77,14 @@ describe('the controls of a live cluster', () => {
     );
   });
 
-  it('partition the cluster, send the cuts to a restarted server, and heal', async () => {
+  it('partition the cluster, and heal', async () => {
     const { controls, servers, last } = await controlledCluster();
     const [n1] = servers as [StubServer];
 
     await controls.perform('partition n1 | n2 n3');
-    n1.requests.length = 0;
-    controls.noticeUp(n1);
     await controls.perform('mend n2->n1');
 
-    expect(n1.requests).toEqual([
-      { order: 'cut', to: ['n2', 'n3'], from: ['n2', 'n3'] },
-      { order: 'cut', to: ['n2', 'n3'], from: ['n2', 'n3'] },
-    ]);
+    expect(n1.requests).toEqual(Array(2).fill({ order: 'cut', to: ['n2', 'n3'], from: ['n2', 'n3'] }));
     await controls.perform('heal');
     expect(last()).toEqual(Array(3).fill({ order: 'cut', to: [], from: [] }));
   });

@@ -1,6 +1,7 @@
 /** Two inspectors with --allow-faults control the same servers. */
 
 import { expect, it } from 'vitest';
+import { NoLeaderError } from '../../../runtime/base/errors.ts';
 import { CutLinks, type FaultRequest } from '../../../runtime/node/base/faults.ts';
 import { LiveControls } from '../../../tools/inspect/controls/live-controls.ts';
 import type { ControlledServer } from '../../../tools/inspect/controls/server-requests.ts';
@@ -18,12 +19,13 @@ const links = names.flatMap((from) => names.flatMap((to) => (from === to ? [] : 
 const ids = new Map([['n3', '765aae86292ea276']]);
 
 async function startServer(name: string, reportsCuts = true) {
-  const cuts = new CutLinks();
+  const server = { name, endpoint: '', ids, cuts: new CutLinks(), refuses: false };
   const obey = async (given: FaultRequest) => {
-    if (given.order === 'cut') cuts.replace(given.to, given.from);
+    if (server.refuses) throw new NoLeaderError('No leader.');
+    if (given.order === 'cut') server.cuts.replace(given.to, given.from);
   };
-  const { url } = await serve({ faults: reportsCuts ? { obey, cuts: () => cuts.current } : { obey } });
-  return { name, endpoint: url, ids, cuts, isUp: true };
+  const { url } = await serve({ faults: reportsCuts ? { obey, cuts: () => server.cuts.current } : { obey } });
+  return Object.assign(server, { endpoint: url });
 }
 
 function controllerOf(servers: readonly ControlledServer[]) {
@@ -54,34 +56,38 @@ it.each([1, 2, 3])('both draw the links that the servers cut, seed %i', async (s
     for (const other of both) if (other.controls !== controls) await other.controls.refreshCuts();
 
     const cut = links.filter(({ from, to }) =>
-      servers[names.indexOf(from)]?.cuts.current.to.includes(ids.get(to) ?? to),
+      servers[names.indexOf(from)]?.cuts.current?.to.includes(ids.get(to) ?? to),
     );
     expect(both.map(({ drawn }) => drawn())).toEqual([cut, cut]);
   }
 });
 
-it.each(['have restarted', 'do not report cuts'])('a cut stays drawn if its servers %s', async (reason) => {
-  const servers = await Promise.all(names.map((name) => startServer(name, reason === 'have restarted')));
-  const { controls, drawn } = controllerOf(servers);
-  await controls.perform('cut n1->n2');
+it.each([true, false])(
+  'a cut outlasts a restart of both ends, which report cuts: %s',
+  async (reportsCuts) => {
+    const servers = await Promise.all(names.map((name) => startServer(name, reportsCuts)));
+    const { controls, drawn } = controllerOf(servers);
+    await controls.perform('cut n1->n2');
 
-  for (const server of reason === 'have restarted' ? servers.slice(0, 2) : []) {
-    server.cuts.replace([], []);
-    server.isUp = false;
-  }
-  await controls.refreshCuts();
+    for (const server of servers.slice(0, 2)) Object.assign(server, { cuts: new CutLinks(), refuses: true });
+    await controls.refreshCuts();
+    for (const server of servers) server.refuses = false;
+    await controls.refreshCuts();
 
-  expect(drawn()).toEqual([{ from: 'n1', to: 'n2' }]);
-});
+    expect(drawn()).toEqual([{ from: 'n1', to: 'n2' }]);
+    expect(servers[0]?.cuts.current).toEqual({ to: ['n2'], from: [] });
+  },
+);
 
-it('a cut that only one end reports is drawn with the name of the other', async () => {
+it('a cut that only one end has accepted is drawn, by both inspectors', async () => {
   const servers = await Promise.all(names.map((name) => startServer(name)));
-  const { controls, drawn } = controllerOf(servers.map((one) => ({ ...one, isUp: one.name !== 'n3' })));
-  await controllerOf(servers).controls.perform('cut n1->n3');
+  const [first, second] = [controllerOf(servers), controllerOf(servers)];
+  Object.assign(servers[2] ?? {}, { refuses: true });
 
-  await controls.refreshCuts();
+  await expect(first.controls.perform('cut n1->n3')).rejects.toThrow('n3');
+  await second.controls.refreshCuts();
 
-  expect(drawn()).toEqual([{ from: 'n1', to: 'n3' }]);
+  expect([first.drawn(), second.drawn()]).toEqual(Array(2).fill([{ from: 'n1', to: 'n3' }]));
 });
 
 it('an inspector stops drawing its cut after another one has healed it', async () => {

@@ -58,24 +58,30 @@ export class LiveControls {
     if ('key' in command) return this.#request(command);
     if ('server' in command) return this.#commandServer(command);
     this.#cuts = partitionAfter(this.#cuts, command);
-    await this.#sendCutsToAll(this.#options.servers());
-    this.#options.notify(partitionNote(this.#cuts));
+    // Even if one server refuses, the others cut the links.
+    const notify = () => this.#options.notify(partitionNote(this.#cuts));
+    await this.#sendCutsToAll(this.#options.servers()).finally(notify);
   }
 
-  /** Sends the cut links to a server that has just started. Until it has them, its peers enforce the cuts. */
-  noticeUp(server: ControlledServer): void {
-    const { sides, cuts } = this.#cuts;
-    if (sides.length + cuts.length > 0) void this.#sendCutsToAll([server]);
-  }
-
-  /** Adopts the links that the servers cut now, because another inspector may have changed them. */
+  /**
+   * Adopts the links that the servers cut now, because another inspector may have changed them. Then sends
+   * them to each server that reports none, as after a restart. Until it has them, its peers enforce the cuts.
+   */
   async refreshCuts(): Promise<void> {
     const sending = this.#sendingCuts;
     await sending;
     const servers = this.#options.servers();
-    // A server that has restarted is not asked before `noticeUp` has sent it the cuts.
-    const reports = await Promise.all(servers.map((one) => (one.isUp === false ? null : linksCutBy(one))));
+    const reports = await Promise.all(servers.map(linksCutBy));
     if (sending !== this.#sendingCuts) return;
+    this.#adopt(servers, reports);
+    const { sides, cuts } = this.#cuts;
+    const untold = servers.filter((_, at) => reports[at] === null);
+    // A server that refuses is asked again at the next call.
+    if (untold.length > 0 && sides.length + cuts.length > 0)
+      await this.#sendCutsToAll(untold).catch(() => {});
+  }
+
+  #adopt(servers: readonly ControlledServer[], reports: readonly (readonly string[] | null)[]): void {
     const links = servers.flatMap(({ name: from }, sender) =>
       servers.map(({ name: to }, receiver) => {
         const [link, wasCut] = [`${from}->${to}`, isCut(this.#cuts, from, to)];

@@ -25,20 +25,19 @@ export interface ControlledServer {
   readonly client?: ClusterClient | undefined;
   /** The Raft IDs of members that were added at runtime, by member name. */
   readonly ids?: ReadonlyMap<string, string>;
-  /** False while its trace does not arrive. */
-  readonly isUp?: boolean;
 }
 
 export async function requestFault(server: ControlledServer, fault: FaultRequest): Promise<void> {
   await post(server, '/faults', withIds(fault, server.ids));
 }
 
-/** The links that the server cuts: 'n1->n2'. Null if it does not respond within a second, or cannot tell. */
+/** The links that the server cuts: 'n1->n2'. Null if it does not respond within a second, or was never told. */
 export async function linksCutBy(server: ControlledServer): Promise<readonly string[] | null> {
   const { name, endpoint, client = new ClusterClient(), ids = [] } = server;
   const nameOf = (id: string) => [...ids].find(([, known]) => known === id)?.[0] ?? id;
   try {
     const cuts = await client.json(endpoint, '/faults', { signal: AbortSignal.timeout(1000) });
+    if (cuts === null) return null;
     const { to, from } = cuts as Extract<FaultRequest, { order: 'cut' }>;
     return [...to.map((id) => `${name}->${nameOf(id)}`), ...from.map((id) => `${nameOf(id)}->${name}`)];
   } catch {

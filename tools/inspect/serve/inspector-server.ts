@@ -209,7 +209,6 @@ export class InspectorServer {
           hub: this.#hub,
           server: { ...server, names },
           nowMs: this.#nowMs,
-          onUp: (restarted) => this.#controls?.noticeUp(restarted),
         }),
     );
   }

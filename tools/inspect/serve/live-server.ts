@@ -13,8 +13,6 @@ export interface LiveServerOptions {
   readonly hub: InspectionHub;
   readonly server: WatchedServer;
   readonly nowMs: () => number;
-  /** Called when the trace begins after a failure. */
-  readonly onUp?: (server: LiveServer) => void;
 }
 
 /** The delay between connection attempts. */
@@ -72,10 +70,6 @@ export class LiveServer {
 
   get ids(): ReadonlyMap<string, string> {
     return this.#ids;
-  }
-
-  get isUp(): boolean {
-    return this.#state === 'up';
   }
 
   /** Reports that the inspector has killed the server, which the end of a stream alone does not show. */
@@ -181,7 +175,6 @@ export class LiveServer {
     this.#state = 'up';
     if (isFirst) return;
     this.#note({ kind: 'up', server: this.#name, text: `${this.#name} is sending its trace again.` });
-    this.#options.onUp?.(this);
   }
 
   /** A host that has lost power, or a paused process, does not close its connections. */

@@ -18,13 +18,15 @@ const CONFIRMED_TRACE: Rule = { ...TRACE, freshness: 'confirmed' };
 const COMMAND_START = /"base64":"([^"]{4})/g;
 
 /**
- * Returns the access rule for `/trace`. Until a restarted server has replayed its log, which needs a leader,
- * it does not know whether authentication is enabled. It then requires ReadIndex, unless its log has no auth
- * commands.
+ * Until a restarted server has replayed its log, which needs a leader, it does not know whether
+ * authentication is enabled, unless its log has no auth commands.
  */
-export function ruleOfTrace(trace: ServedTrace, hasRecovered: boolean): Rule {
-  return hasRecovered || trace.commands?.().some(involvesAuth) === false ? TRACE : CONFIRMED_TRACE;
-}
+export const knowsAuth = (trace: ServedTrace | null, hasRecovered: boolean): boolean =>
+  hasRecovered || trace?.commands?.().some(involvesAuth) === false;
+
+/** Returns the access rule for `/trace`, which requires ReadIndex unless the server `knowsAuth`. */
+export const ruleOfTrace = (trace: ServedTrace, hasRecovered: boolean): Rule =>
+  knowsAuth(trace, hasRecovered) ? TRACE : CONFIRMED_TRACE;
 
 /** Returns a trace that ends as soon as the gate no longer admits its client. */
 export function gatedTrace(trace: ServedTrace, { gate, streams }: Services, call: Call): ServedTrace {

@@ -12,6 +12,7 @@ import { factory, factoryEvents, WORKERS } from '../../tools/inspect/programs/fa
 import { player } from '../../tools/inspect/programs/player.ts';
 import { orders, shop } from '../../tools/inspect/programs/shop.ts';
 import { startInspector } from '../../tools/inspect/started-inspector.ts';
+import { watchedNode } from '../../tools/inspect/watched-server.ts';
 import { eventually } from './eventually.ts';
 import { leavePage, openPage, sharedBrowser } from './opened-page.ts';
 
@@ -200,6 +201,24 @@ it('shows actors without a chart, and their events, not as servers', async () =>
   );
   expect(await page.locator('[data-actor]').count()).toBe(2);
   expect(await page.locator('[data-server]').count()).toBe(0);
+  expect(errors).toEqual([]);
+});
+
+it('draws no actor of a program as a server beside a cluster, and opens them on request', async () => {
+  const { page, errors, url } = await openInspector((await watchedNode()).url);
+  await page.click('button:text-is("Now")');
+  await page.waitForSelector('[data-server=n1]');
+  const inspector = createWebSocketInspector({ url: url.replace('http', 'ws') });
+  onTestFinished(() => inspector.stop());
+
+  inspector.actor('speaker');
+  const show = await page.waitForSelector('button:text-is("Show the other XState programs")');
+
+  expect(await page.locator('[data-server]').count()).toBe(1);
+  await show.click();
+  await page.waitForSelector('[data-actor=speaker]');
+  await page.click('[data-actor=n1]');
+  await page.waitForSelector('[data-server=n1]');
   expect(errors).toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 /** Cuts links between servers, and restores them. */
 
-import { errorMessage, rootActors, shownMoment, timeline } from '../view-state.ts';
+import { errorMessage, isProgram, rootActors, shownMoment, timeline } from '../view-state.ts';
 import { marked } from './marked.ts';
 import { perform } from './user-commands.ts';
 
@@ -8,10 +8,9 @@ import { perform } from './user-commands.ts';
 type Direction = readonly [from: string, to: string];
 
 export const othersThan = (ids: readonly string[]) =>
-  rootActors.value.map(({ id }) => id).filter((id) => !ids.includes(id));
+  rootActors.value.map(({ id }) => id).filter((id) => !(ids.includes(id) || isProgram(id)));
 
-const directions = () =>
-  rootActors.value.flatMap(({ id }) => othersThan([id]).map((to): Direction => [id, to]));
+const directions = () => othersThan([]).flatMap((id) => othersThan([id]).map((to): Direction => [id, to]));
 
 export const isCut = ([from, to]: Direction) => timeline.value.isCutAt(shownMoment.value, from, to);
 /** True if the link is cut in at least one direction. */

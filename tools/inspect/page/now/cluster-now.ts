@@ -5,7 +5,7 @@ import type { KnownView } from '../../protocol/inspection.ts';
 import { serverStatusAt } from '../../run/server-status.ts';
 import type { Role } from '../../run/what-happened.ts';
 import type { TracedEntry } from '../../timeline/traced-log.ts';
-import { rootActors, shownMoment, timeline } from '../view-state.ts';
+import { isProgram, shownMoment, timeline } from '../view-state.ts';
 
 export interface ServerNow {
   readonly id: string;
@@ -27,11 +27,9 @@ export interface ServerNow {
 }
 
 export const cluster = computed(() => {
-  const started = rootActors.value;
-  const all = timeline.value.actorsAt(timeline.value.last);
   // Servers that join later get their row from the start, so that the others do not shift.
-  const actors = all.every(({ id }) => timeline.value.isServer(id)) ? all : started;
-  const servers = actors.map(({ id }) => serverNow(id));
+  const actors = timeline.value.actorsAt(timeline.value.last);
+  const servers = actors.filter(({ id }) => !isProgram(id)).map(({ id }) => serverNow(id));
   const leaders = servers.filter(({ role }) => role === 'leader');
   return {
     moment: shownMoment.value,

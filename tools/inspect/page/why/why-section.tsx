@@ -5,12 +5,20 @@ import { useState } from 'preact/hooks';
 import { listOf } from '../../run/words/step.ts';
 import { lastStepAt } from '../../timeline/last-step.ts';
 import { type Path, pathTo } from '../../why/path.ts';
-import { Button } from '../button.tsx';
+import { Button, setting } from '../button.tsx';
 import { lazyComponent } from '../lazy-component.tsx';
 import { cluster } from '../now/cluster-now.ts';
 import { textOf, timeTextOf } from '../time/moment-output.tsx';
 import { StepCommands } from '../time/step-commands.tsx';
-import { shownMoment, source, timeline } from '../view-state.ts';
+import {
+  chosenActor,
+  isOtherProgram,
+  isProgram,
+  rootActors,
+  shownMoment,
+  source,
+  timeline,
+} from '../view-state.ts';
 import { explainedActor, explainedMoment, notableStep, useSettledMoment } from './explained-moment.ts';
 import { shownExplainer } from './explanations.ts';
 import { ServerGuards } from './guard-table.tsx';
@@ -27,6 +35,7 @@ export function WhySection() {
     <section class="why-section" aria-label="Why" data-explained={moment ?? undefined}>
       <RuleDialog />
       <UnseenMembers />
+      <OtherPrograms />
       <OpenQuestions moment={moment} />
       <h2>Why?</h2>
       <div class="why-causes">{moment === null ? <MovingStep /> : <Explained selected={moment} />}</div>
@@ -48,6 +57,13 @@ function UnseenMembers() {
       is among --endpoints.
     </p>
   );
+}
+
+/** The picture of the cluster has only servers, so the actors of other programs are opened from here. */
+function OtherPrograms() {
+  const [first] = rootActors.value.filter(({ id }) => isProgram(id));
+  if (first === undefined || isOtherProgram.value) return null;
+  return <Button onClick={setting(chosenActor, first.id)}>Show the other XState programs</Button>;
 }
 
 /** During playback, only the description of the last notable step is shown. */

@@ -16,7 +16,7 @@ const examples = `
 Examples:
   npm run paths                                            how often each transition is taken
   npm run paths -- --to leader.supported.transferring      a path to a state
-  npm run paths -- --to "follower AppendEntriesRequest 2"  a path to a transition, as the report names it
+  npm run paths -- --to "leader ClientProposal [else]"     a path to a transition, as the report names it
   npm run paths -- --page coverage.html                    a page with the report and all paths`;
 
 export function pathsCommand(): Command {

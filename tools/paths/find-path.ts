@@ -45,21 +45,20 @@ export interface Charts {
 export type IsReached = (edge: Pick<Edge<unknown>, 'before' | 'after'>) => boolean;
 
 /**
- * Parses a target: 'leader', 'follower AppendEntriesRequest', 'follower AppendEntriesRequest 2', or a line of
- * test output that ends with a transition's title or target. A state inherits the transitions of its
- * ancestors. For an unknown name, throws an Error that suggests similar ones.
+ * Parses a target: 'leader', 'leader ClientProposal', the same with a guard in brackets or a position from 1,
+ * or a line of test output. A state inherits the transitions of its ancestors. For an unknown name, throws an
+ * Error that suggests similar ones.
  */
 export function targetNamed(text: string, charts: Charts): IsReached {
-  const reported = charts.transitions.find(({ title }) => text.endsWith(title));
-  if (reported !== undefined) return takes([reported]);
-  const [name = '', ...words] = text.replace(/ → .*/, '').replace(' × ', ' ').trim().split(/\s+/);
+  const [guard = ''] = /\[.*\]/.exec(text) ?? [];
+  const [name = '', ...words] = text.replace(/^.*(never:|decides|>) |[[→].*|×/g, '').trim().split(/\s+/);
   const node = stateNamed(name, charts.machines);
   if (words.length === 0) return isIn(node, charts);
   const position = /^\d+$/.test(words.at(-1) ?? '') ? Number(words.pop()) : null;
   const on = words.join(' ');
   const lists = withParents(node).map((one) => declaredBy(one, charts));
   const list = lists.map((all) => all.filter((one) => one.on === on)).find(({ length }) => length > 0);
-  const wanted = position === null ? list : list?.slice(position - 1, position);
+  const wanted = position === null ? list?.filter((one) => one.name.endsWith(guard)) : list?.slice(position - 1, position);
   if (wanted === undefined || wanted.length === 0) throw unknownTransition(text, name, lists.flat());
   const isTaken = takes(wanted);
   if (wanted.every(({ state }) => state === pathOf(node))) return isTaken;

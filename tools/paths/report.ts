@@ -19,7 +19,7 @@ export function coverageRows(
   const reasons = new Map(impossible.map(({ title, reason }) => [title, reason]));
   return transitions.map((transition) => {
     const edgeCount = coverage.countOf(transition);
-    return { transition, edgeCount, reason: edgeCount > 0 ? null : (reasons.get(transition.title) ?? null) };
+    return { transition, edgeCount, reason: edgeCount > 0 ? null : (reasons.get(transition.name) ?? null) };
   });
 }
 
@@ -40,10 +40,9 @@ export function reportOf(rows: readonly CoverageRow[]): string {
 }
 
 function lineOf({ transition, edgeCount, reason }: CoverageRow): string {
-  const { name, guard, target, citation } = transition;
+  const { name, target, citation } = transition;
   const count = edgeCount === 0 ? 'never' : counted(edgeCount);
   const details = [
-    guard === null ? '' : ` [${guard}]`,
     target === null ? '' : ` → ${target}`,
     citation === '' ? '' : ` (${citation})`,
     reason === null ? '' : `: ${reason}`,

@@ -86,7 +86,7 @@ export class Survey<State extends object, Image> {
   #missingEvents(): readonly string[] {
     const { impossibleTransitions = [], impossibleDecisions = [] } = this.#machine;
     const declared = new Set(impossibleTransitions.map(({ title }) => title));
-    const transitions = this.transitions.missing.filter(({ title }) => !declared.has(title));
+    const transitions = this.transitions.missing.filter(({ name }) => !declared.has(name));
     return [...transitions.map(({ on }) => on), ...this.guards.missingEvents(impossibleDecisions)];
   }
 }

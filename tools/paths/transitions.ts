@@ -1,14 +1,13 @@
 /** Lists the transitions of a machine and of its child charts, with human-readable names. */
 
 import type { Branch } from '../../generated/branch.ts';
-import type { BranchTable } from '../lib/chart/branch-table.ts';
+import type { BranchTable, ChartBranch } from '../lib/chart/branch-table.ts';
 import type { EffectCall } from '../lib/chart/effect-call.ts';
+import { guardText } from '../lib/chart/guard.ts';
 
 export interface Transition extends Branch {
-  /** State, event and, if several transitions share both, a number: 'leader ClientProposal 2'. */
+  /** Its name in tests, reports and exemptions: 'leader ClientProposal [backlogIsFull]'. */
   readonly name: string;
-  /** The title in test reports, with guard and location. */
-  readonly title: string;
   /** Identifies the transition among those of all charts. */
   readonly key: string;
   /** The name of the child chart, such as 'follower', or '' for the machine itself. */
@@ -16,20 +15,18 @@ export interface Transition extends Branch {
 }
 
 export function transitionsOf(table: BranchTable, child = ''): readonly Transition[] {
-  const known = table.branches.filter(({ number }) => number >= 0);
-  return known.flatMap(({ number, state, on, position, transition }) => {
-    const row = table.rows.find((one) => one.number === number);
+  return table.branches.flatMap((branch) => {
+    const row = table.rows.find(({ number }) => number === branch.number);
     if (row === undefined) return [];
-    const isOnly = known.filter((other) => other.state === state && other.on === on).length === 1;
-    const words = [
-      state === '' ? transition.source.machine.id : state,
-      on,
-      ...(isOnly ? [] : [position + 1]),
-    ];
-    return [
-      { ...row, name: words.join(' '), title: table.titleOf(number), key: keyOf(child, number), child },
-    ];
+    return [{ ...row, name: transitionName(table, branch), key: keyOf(child, row.number), child }];
   });
+}
+
+/** The name has no position, so that it stays valid when another transition is inserted. */
+export function transitionName(table: BranchTable, { state, on, guard, position }: ChartBranch): string {
+  const name = `${state === '' ? table.machine.id : state} ${on}`;
+  if (guard !== undefined) return `${name} [${guardText(guard)}]`;
+  return position === 0 ? name : `${name} [else]`;
 }
 
 const keyOf = (child: string, number: unknown) => (child === '' ? String(number) : `${child}/${number}`);

@@ -23,7 +23,7 @@ export function reportCoverage(
   const coverage = new BranchCoverage(transitions);
   for (const { state } of paths.flatMap(({ steps }) => steps)) coverage.record(state.trace);
   const rows = coverageRows(transitions, coverage, impossible);
-  const missed = rows.filter(isMissed).map(({ transition }) => `never: ${transition.title}`);
+  const missed = rows.filter(isMissed).map(({ transition }) => `never: ${transition.name}`);
   meta.chartCoverage = { ...meta.chartCoverage, [name]: [summaryOf(rows), ...missed] };
   return missed;
 }

@@ -7,13 +7,13 @@ import { coverageRows, reportOf } from '../../../tools/paths/report.ts';
 import type { Transition } from '../../../tools/paths/transitions.ts';
 
 function transition(number: number, on: string, more: Partial<Transition> = {}): Transition {
-  const names = { name: `door ${on}`, title: `door × ${on}`, key: String(number), child: '' };
+  const names = { name: `door ${on}`, key: String(number), child: '' };
   const branch = { number, state: 'door', on, guard: null, target: null, reenter: false, actions: [] };
   return { ...names, ...branch, looksAgain: false, why: '', citation: '', ...more };
 }
 
 const transitions = [
-  transition(0, 'Opened', { guard: 'isClosed', target: 'open', citation: '§1' }),
+  transition(0, 'Opened', { name: 'door Opened [isClosed]', guard: 'isClosed', target: 'open', citation: '§1' }),
   transition(1, 'Locked'),
   transition(2, 'Burnt'),
 ];
@@ -21,7 +21,7 @@ const transitions = [
 function rowsAfter(takenCount: number) {
   const coverage = new BranchCoverage(transitions);
   for (let count = 0; count < takenCount; count += 1) coverage.record([{ type: 'took', given: [0] }]);
-  return coverageRows(transitions, coverage, [{ title: 'door × Burnt', reason: 'the door is of steel' }]);
+  return coverageRows(transitions, coverage, [{ title: 'door Burnt', reason: 'the door is of steel' }]);
 }
 
 test('the report has the number of edges for each transition, and why others are never taken', () => {

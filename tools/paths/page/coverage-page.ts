@@ -82,7 +82,7 @@ function entryOf(row: PageRow): Markup {
 <p>${why}${source}</p>
 ${row.steps.length === 0 ? reasonOf(row) : html`<ol start="0">${row.steps.map(stepOf)}</ol>`}
 ${row.link === null ? null : html`<a class="play" href="${row.link}">Play in the inspector</a>`}
-<code>npm run paths -- --to "${name}"</code>
+<code>npm run paths -- --to '${name}'</code>
 </div>
 </details>
 `;

@@ -13,23 +13,19 @@ const rolesHandleCurrentTerm =
 /** Conditions that are never decisive. They stay in the chart because they make it easier to read. */
 export const impossibleDecisions: readonly Impossible[] = [
   {
-    title:
-      'termIsOlder fails and decides server × RequestVoteRequest [termIsOlder] (server chart: server.on.RequestVoteRequest[1])',
+    title: 'termIsOlder fails and decides server RequestVoteRequest [termIsOlder]',
     reason: rolesHandleCurrentTerm,
   },
   {
-    title:
-      'termIsOlder fails and decides server × AppendEntriesRequest [termIsOlder] (server chart: server.on.AppendEntriesRequest[1])',
+    title: 'termIsOlder fails and decides server AppendEntriesRequest [termIsOlder]',
     reason: rolesHandleCurrentTerm,
   },
   {
-    title:
-      'termIsOlder fails and decides server × InstallSnapshotRequest [termIsOlder] (server chart: server.on.InstallSnapshotRequest[1])',
+    title: 'termIsOlder fails and decides server InstallSnapshotRequest [termIsOlder]',
     reason: rolesHandleCurrentTerm,
   },
   {
-    title:
-      'oldLeaseMayBeInForce holds and decides server × always [oldLeaseMayBeInForce] (server chart: server.always[2])',
+    title: 'oldLeaseMayBeInForce holds and decides server always [oldLeaseMayBeInForce]',
     reason: 'it holds only at boot, where transitions are observed but guards are not',
   },
 ];

@@ -37,7 +37,8 @@ const rejection = serverTransitions.find(({ actions }) => actions.includes('reje
 test.each([
   `${rejection?.name}`,
   `${rejection?.name.replace('follower', 'follower.hearing')}`,
-  `never: ${rejection?.title}`,
+  'follower AppendEntriesRequest 5',
+  `never: ${rejection?.name}`,
   `${rejection?.name} → ${rejection?.target}`,
 ])('a path to a transition takes it in its last step: %s', (name) => {
   const path = pathToTarget(name);
@@ -63,11 +64,11 @@ test.each([
   ['leader.suported', /^No state is named "leader.suported". Did you mean leader.supported\? There are: /],
   [
     'leader ClientPropsal',
-    /^leader has no transition "ClientPropsal". The nearest are: leader ClientProposal 1, /,
+    /^leader has no transition "ClientPropsal". The nearest are: leader ClientProposal \[\w+\], /,
   ],
   [
     'follower AppendEntriesRequest 9',
-    /The nearest are: follower AppendEntriesRequest 1, .*AppendEntriesRequest 5/,
+    /The nearest are: follower AppendEntriesRequest \[.*AppendEntriesRequest \[/,
   ],
   ['halted Coup', /^halted has no transition "Coup". Its events are: /],
 ])('an unknown name is rejected with suggestions: %s', (name, problem) => {

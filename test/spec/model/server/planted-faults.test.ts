@@ -169,7 +169,7 @@ describe('the coverage report', () => {
     for (const { after } of edgesOf(graphOfThree(2, 2, 0.5))) coverage.record(after.trace);
 
     expect(coverage.complaints([])).toContain(
-      'never: leader × always [majorityHoldsNewEntry] (server chart: leader.always[0])',
+      'never: leader always [majorityHoldsNewEntry]',
     );
   });
 
@@ -178,7 +178,7 @@ describe('the coverage report', () => {
 
     for (const { after } of edgesOf(graphOfThree(2, 2, 1))) coverage.record(after.trace);
 
-    const title = 'preCandidate × ElectionRequested (server chart: preCandidate.on.ElectionRequested[1])';
+    const title = 'preCandidate ElectionRequested [else]';
     const problems = coverage.complaints([{ title, reason: 'its own pre-vote is a majority' }]);
     expect(problems).toContain(`happened: ${title}, although its own pre-vote is a majority`);
   });
@@ -186,9 +186,9 @@ describe('the coverage report', () => {
   test('names an exception for a transition that the chart does not have', () => {
     const coverage = new BranchCoverage(serverTransitions);
 
-    const problems = coverage.complaints([{ title: 'leader × Coup', reason: 'not part of Raft' }]);
+    const problems = coverage.complaints([{ title: 'leader Coup', reason: 'not part of Raft' }]);
 
-    expect(problems).toContain('declared impossible, but not in the chart: leader × Coup');
+    expect(problems).toContain('declared impossible, but not in the chart: leader Coup');
   });
 
   test('names a transition that the generated table lacks', () => {
@@ -210,8 +210,7 @@ describe('the coverage report', () => {
     edgesOf({ ...graph, bounds: { ...graph.bounds, statesIn } }, guards.observe);
 
     expect(guards.problems([])).toContain(
-      'never: voteIsGranted fails and decides candidate × RequestVoteResponse ' +
-        '[termIsCurrent && voteIsGranted] (server chart: candidate.on.RequestVoteResponse[0])',
+      'never: voteIsGranted fails and decides candidate RequestVoteResponse [termIsCurrent && voteIsGranted]',
     );
   });
 });

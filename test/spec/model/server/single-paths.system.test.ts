@@ -54,5 +54,5 @@ test('a single path test fails if the generated code forgets a vote', () => {
 test('the test of a transition fails if no path takes it', () => {
   const paths = new PathTests({ ...server, graphs: [], fallbacks: [], shortcutTo: () => undefined });
 
-  expect(() => paths.run(granting)).toThrow(/^No path takes follower × RequestVoteRequest/);
+  expect(() => paths.run(granting)).toThrow(/^No path takes follower RequestVoteRequest/);
 });

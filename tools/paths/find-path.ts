@@ -7,6 +7,7 @@ import { nodesOf } from '../lib/chart/state-nodes.ts';
 import type { Edge } from './lockstep.ts';
 import type { BoundedModel } from './state-graph.ts';
 import { type ChartModel, type TestPath, testModelOf } from './test-model.ts';
+import { instancesIn, type Traced } from './traced-chart.ts';
 import { keysTaken, type Transition } from './transitions.ts';
 
 /** Most targets are close to the start, so all graphs are first explored to a small depth. */
@@ -51,23 +52,29 @@ export type IsReached = (edge: Pick<Edge<unknown>, 'before' | 'after'>) => boole
  */
 export function targetNamed(text: string, charts: Charts): IsReached {
   const [guard = ''] = /\[.*\]/.exec(text) ?? [];
-  const [name = '', ...words] = text.replace(/^.*(never:|decides|>) |[[→].*|×/g, '').trim().split(/\s+/);
+  const [name = '', ...words] = text
+    .replace(/^.*(never:|decides|>) |[[→].*|×/g, '')
+    .trim()
+    .split(/\s+/);
   const node = stateNamed(name, charts.machines);
   if (words.length === 0) return isIn(node, charts);
   const position = /^\d+$/.test(words.at(-1) ?? '') ? Number(words.pop()) : null;
   const on = words.join(' ');
   const lists = withParents(node).map((one) => declaredBy(one, charts));
   const list = lists.map((all) => all.filter((one) => one.on === on)).find(({ length }) => length > 0);
-  const wanted = position === null ? list?.filter((one) => one.name.endsWith(guard)) : list?.slice(position - 1, position);
+  const wanted =
+    position === null ? list?.filter((one) => one.name.endsWith(guard)) : list?.slice(position - 1, position);
   if (wanted === undefined || wanted.length === 0) throw unknownTransition(text, name, lists.flat());
   const isTaken = takes(wanted);
   if (wanted.every(({ state }) => state === pathOf(node))) return isTaken;
-  return (edge) => isTaken(edge) && rolesIn(edge.before, node).some((role) => isWithin(role, pathOf(node)));
+  return (edge) => isTaken(edge) && isActive(node, edge.before);
 }
 
 const pathOf = ({ path }: AnyStateNode) => path.join('.');
 const nameOf = (node: AnyStateNode) => (node.path.length === 0 ? node.machine.id : pathOf(node));
 const isWithin = (role: string, path: string) => path === '' || role === path || role.startsWith(`${path}.`);
+const isActive = (node: AnyStateNode, state: Traced) =>
+  instancesIn(state, node.machine).some(({ role }) => isWithin(role, pathOf(node)));
 
 function takes(wanted: readonly Transition[]): IsReached {
   const keys = new Set(wanted.map(({ key }) => key));
@@ -76,18 +83,9 @@ function takes(wanted: readonly Transition[]): IsReached {
 
 /** Matches steps that end in the state, or pass through it by an eventless transition. */
 function isIn(node: AnyStateNode, charts: Charts): IsReached {
-  const path = pathOf(node);
   const inside = nodesOf(node).flatMap((one) => declaredBy(one, charts));
   const isLeftAtOnce = takes(inside.filter(({ on }) => on === 'always'));
-  return (edge) => rolesIn(edge.after, node).some((role) => isWithin(role, path)) || isLeftAtOnce(edge);
-}
-
-/** The active state of the machine or, if the node belongs to a child chart, that of each child. */
-function rolesIn({ at, role }: Edge<unknown>['after'], { machine }: AnyStateNode): readonly string[] {
-  const { childOf } = (machine.root.meta ?? {}) as { readonly childOf?: ChildOf };
-  if (at === null || childOf === undefined) return at === null ? [] : [role];
-  const children: ReadonlyMap<string, { readonly role: string }> = at.context[childOf.all];
-  return [...children.values()].map((child) => child.role);
+  return (edge) => isActive(node, edge.after) || isLeftAtOnce(edge);
 }
 
 function stateNamed(name: string, machines: readonly AnyStateMachine[]): AnyStateNode {

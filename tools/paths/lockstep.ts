@@ -1,6 +1,7 @@
 /** Takes the same step in the chart and in the generated code, and reports where they differ. */
 
-import type { EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { delays } from '../../generated/delays.ts';
 import { triggerOf } from '../lib/chart/branch-table.ts';
 import { type EffectCall, recordEffectCalls } from '../lib/chart/effect-call.ts';
 import { timerOf } from '../lib/chart/state-nodes.ts';
@@ -11,6 +12,20 @@ import { isBooted, type Traced, type WalkEvent } from './traced-chart.ts';
 export interface Subject<State, Event, Effects> {
   start(state: State, effects: Effects): State & { readonly role: string };
   step(live: State & { readonly role: string }, event: Event, effects: Effects): void;
+  /** Returns the commands for its children, if it has any. */
+  connect?(live: State & { readonly role: string }, effects: Effects): object;
+}
+
+/** A command of a parent to a child, such as `followers.tell(id, event)`, as a step of its own. */
+export interface ChildCommand {
+  readonly type: 'ChildCommand';
+  readonly children: string;
+  readonly name: string;
+  readonly given: readonly unknown[];
+}
+
+export function giveCommand(commands: object | undefined, { children, name, given }: ChildCommand): void {
+  Reflect.get(commands ?? {}, children)[name](...given);
 }
 
 /** Describes a machine for the comparison. */
@@ -37,11 +52,14 @@ interface Run<State> {
 export const notStarted: Run<object> = { live: null, trace: [] };
 
 export class Lockstep<State extends object, Event, Effects extends object, Image> {
-  readonly #kind: StateKind<State, Image>;
+  readonly kind: StateKind<State, Image>;
   readonly #subject: Subject<State, Event, Effects>;
+  #trace: EffectCall[] = [];
+  /** Shared by all steps, so that a child which keeps the parent of an earlier step shows as a difference. */
+  readonly #effects = recordEffectCalls<Effects>((effect) => this.#trace.push(effect));
 
   constructor(kind: StateKind<State, Image>, subject: Subject<State, Event, Effects>) {
-    this.#kind = kind;
+    this.kind = kind;
     this.#subject = subject;
   }
 
@@ -51,7 +69,7 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
   }
 
   #liveIn({ at, role }: Traced): Run<State>['live'] {
-    return at === null ? null : Object.assign(this.#kind.copy(at.context as State), { role });
+    return at === null ? null : Object.assign(this.kind.copy(at.context as State), { role });
   }
 
   /** `live` is the state of the generated code before the step. */
@@ -68,10 +86,13 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
   /** Gives the event to the generated code, which changes `live`. */
   take(live: Run<State>['live'], event: WalkEvent<Image>): Run<State> {
     const trace: EffectCall[] = [];
-    const effects = recordEffectCalls<Effects>((effect) => trace.push(effect));
-    if (isBooted(event)) return { live: this.#subject.start(this.#kind.boot(event.image), effects), trace };
+    const effects = this.#effects;
+    this.#trace = trace;
+    if (isBooted(event)) return { live: this.#subject.start(this.kind.boot(event.image), effects), trace };
     if (live === null) return { live, trace };
-    this.#subject.step(live, eventForCode<Event>(event), effects);
+    if (event.type === 'ChildCommand')
+      giveCommand(this.#subject.connect?.(live, effects), event as ChildCommand);
+    else this.#subject.step(live, eventForCode<Event>(event), effects);
     return { live, trace };
   }
 }
@@ -80,6 +101,11 @@ export class Lockstep<State extends object, Event, Effects extends object, Image
 export function eventForCode<Event>(event: EventObject): Event {
   const timer = timerOf(event.type);
   return (timer === undefined ? event : { type: 'Timeout', timer }) as Event;
+}
+
+/** Compares the lengths of a chart's timers with the generated ones. Returns the first difference, or null. */
+export function delayDifference({ id, implementations }: AnyStateMachine, generated: object = delays) {
+  return firstDifference({ ...implementations.delays }, Reflect.get(generated, id), `delays.${id}`);
 }
 
 /** Compares role, state and effects after a step. Returns the first difference, or null. */

@@ -9,6 +9,7 @@ import { branches as migrationBranches } from '../../generated/migration/branche
 import * as migrationCode from '../../generated/migration/step.ts';
 import type { AdmissionState } from '../../spec/admission.ts';
 import { type BootImage, bootServerState } from '../../spec/boot.ts';
+import type { ServerEvent } from '../../spec/events.ts';
 import type { LockRequestState } from '../../spec/locks.ts';
 import { admissionMachine } from '../../spec/machines/admission.machine.ts';
 import { lockRequestMachine } from '../../spec/machines/lock-request.machine.ts';
@@ -21,6 +22,7 @@ import * as migrationRules from '../../spec/rules/migration.ts';
 import type { ServerState } from '../../spec/state.ts';
 import { BranchTable } from '../lib/chart/branch-table.ts';
 import { objectsWith } from '../lib/chart/field-values.ts';
+import { sampleEvents } from '../lib/chart/sample-events.ts';
 import { followerTable, serverTable } from '../trace/server-chart.ts';
 import { admissionEvents, admissionImages } from './admission-samples.ts';
 import { show } from './first-difference.ts';
@@ -49,6 +51,7 @@ export const server: TestedMachine<ServerState, BootImage> = {
   lockstep: serverLockstep(),
   graphs: mainGraphs,
   fallbacks: topicGraphs.map((graph) => (events) => withSamples(graph, typesFor(events))),
+  samplesOf: (type, state) => sampleEvents(type as ServerEvent['type'], { state, servers: serversOf(state) }),
   shortcutTo,
   impossibleTransitions,
   impossibleDecisions,
@@ -116,6 +119,7 @@ function plainMachine<State extends object>(
     charts: [{ name, table, transitions: transitionsOf(table) }],
     lockstep: new Lockstep({ boot: structuredClone, copy: structuredClone }, code),
     graphs: [{ name, model, bounds: { isBeyond: () => false, statesIn: () => 300 } }],
+    samplesOf: (type) => events.filter((event) => event.type === type),
   };
 }
 

@@ -4,7 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { reportFailure } from '../lib/script-command.ts';
 import { pathsCommand, readCommandLine, type Settings } from './command-line.ts';
 import { machines, server } from './machines.ts';
-import { counted, coverageRows, isMissed, reportOf } from './report.ts';
+import { tryAllPairs } from './pair-coverage.ts';
+import { counted, coverageRows, isMissed, missedLines, pairLines, reportOf } from './report.ts';
 import { pathText, traceOf } from './server/path-steps.ts';
 import { pathToTarget } from './server/path-to-target.ts';
 import { serverPage } from './server/server-page.ts';
@@ -55,9 +56,16 @@ function reportOn<State extends object, Image>(machine: TestedMachine<State, Ima
   }).flat();
   const transitions = machine.charts.flatMap((chart) => chart.transitions);
   const rows = coverageRows(transitions, survey.transitions, machine.impossibleTransitions ?? []);
-  console.log(`${reportOf(rows)}\n`);
-  if (survey.difference !== null) console.log(`Chart and generated code differ:\n${survey.difference}\n`);
-  if (rows.some(isMissed) || survey.difference !== null) process.exitCode = 1;
+  console.log([reportOf(rows), ...missedLines(rows, survey.guards)].join('\n'));
+  let { difference } = survey;
+  for (const chart of machine.charts) {
+    const pairs = tryAllPairs(machine, chart, paths);
+    console.log(`${chart.name}: ${pairLines(pairs).join('\n')}`);
+    difference ??= pairs.difference;
+    if (pairs.missing.length > 0) process.exitCode = 1;
+  }
+  console.log(difference === null ? '' : `\nChart and generated code differ:\n${difference}\n`);
+  if (rows.some(isMissed) || difference !== null) process.exitCode = 1;
   return { rows, paths };
 }
 

@@ -1,6 +1,8 @@
 /** The coverage of the charts as text. */
 
 import type { BranchCoverage, Impossible } from './branch-coverage.ts';
+import type { GuardCoverage } from './guard-coverage.ts';
+import type { PairCoverage } from './pair-coverage.ts';
 import type { Transition } from './transitions.ts';
 
 export interface CoverageRow {
@@ -59,4 +61,19 @@ export function summaryOf(rows: readonly CoverageRow[]): string {
     missed === 0 ? '' : `, ${missed} are possible but never taken`,
   ];
   return `${taken} of ${rows.length} transitions are taken${others.join('')}.`;
+}
+
+/** The number of pairs, and a line for each that is missing. */
+export function pairLines({ triedCount, missing, transient }: PairCoverage): readonly string[] {
+  const note = transient.length === 0 ? '' : ` Transient: ${transient.join(', ')}.`;
+  return [
+    `${triedCount} of ${triedCount + missing.length} pairs of a state and an event are tried.${note}`,
+    ...missing.map((pair) => `never: ${pair}`),
+  ];
+}
+
+/** Each possible transition that was never taken, with the event to add. */
+export function missedLines(rows: readonly CoverageRow[], guards: GuardCoverage): readonly string[] {
+  const missed = rows.filter(isMissed).map(({ transition }) => transition);
+  return missed.flatMap((transition) => [`never: ${transition.name}`, `  ${guards.proposalFor(transition)}`]);
 }

@@ -49,7 +49,7 @@ export function eventsFrom<State, Image>(
  * A timeout for every timer of the chart. Timers of inactive states are included, to test that their timeouts
  * are ignored.
  */
-function timeoutsIn(snapshot: AnyMachineSnapshot): readonly EventObject[] {
+export function timeoutsIn(snapshot: AnyMachineSnapshot): readonly EventObject[] {
   const active = new Set(snapshot._nodes.flatMap((node) => node.after.map(({ eventType }) => eventType)));
   const running = new Set([...active].map(timerOf));
   const events: readonly string[] = snapshot.machine.events;

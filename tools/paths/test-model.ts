@@ -13,8 +13,8 @@ export interface Goals<Image> {
   reachedBy(edge: Edge<Image>): readonly string[];
   /** True if a state at this distance from the start need not be expanded. */
   isFarEnough?(depth: number): boolean;
-  /** True for the events to try at this distance from the start. Default: all. */
-  isTried?(event: WalkEvent<Image>, depth: number): boolean;
+  /** True for the events to try in this state. Default: all. */
+  isTried?(event: WalkEvent<Image>, vertex: Vertex): boolean;
   readonly observe?: Observer;
 }
 
@@ -70,8 +70,7 @@ export function testModelOf<State, Image>(
   return new TestModel<Vertex, WalkEvent<Image>, undefined>(
     { transition, getInitialSnapshot: () => start, getPersistedSnapshot: (vertex) => vertex },
     {
-      events: (vertex) =>
-        eventsFrom(model, vertex).filter((event) => goals.isTried?.(event, vertex.depth) ?? true),
+      events: (vertex) => eventsFrom(model, vertex).filter((event) => goals.isTried?.(event, vertex) ?? true),
       toState: ({ isGoal }) => isGoal,
       stopCondition: ({ isOpen, depth }) => !isOpen || goals.isFarEnough?.(depth) === true,
       // No other edge can be part of a path. The library would queue them all, in quadratic time, and would

@@ -3,7 +3,8 @@
  * which gives the expected behaviour of the generated code.
  */
 
-import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { ChildOf } from '../../spec/machines/child-chart.ts';
 import { type ChartOracle, type ChartStep, roleOf } from '../lib/chart/chart-oracle.ts';
 import type { EffectCall } from '../lib/chart/effect-call.ts';
 
@@ -32,6 +33,16 @@ export const beforeBoot: Traced = tracedOf(null, '', []);
 
 export function isBooted<Image>(event: WalkEvent<Image>): event is Booted<Image> {
   return event.type === 'Booted';
+}
+
+/** The active state of the machine or, if it is a child chart, that of each child. */
+export function instancesIn(
+  { at, role }: Traced,
+  { root }: AnyStateMachine,
+): readonly { readonly role: string; readonly id?: string }[] {
+  const { childOf } = (root.meta ?? {}) as { readonly childOf?: ChildOf };
+  if (at === null) return [];
+  return childOf === undefined ? [{ role }] : [...at.context[childOf.all].values()];
 }
 
 /** Returns a new object. */

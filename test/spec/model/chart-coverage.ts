@@ -2,9 +2,9 @@
 
 import type { TaskMeta } from 'vitest';
 import { BranchCoverage, type Impossible } from '../../../tools/paths/branch-coverage.ts';
-import { coverageRows, isMissed, summaryOf } from '../../../tools/paths/report.ts';
+import { coverageRows, missedLines, summaryOf } from '../../../tools/paths/report.ts';
 import type { TestedChart } from '../../../tools/paths/survey.ts';
-import type { Path } from '../../../tools/paths/test-model.ts';
+import type { PathTests } from '../../../tools/paths/transition-paths.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -13,17 +13,17 @@ declare module 'vitest' {
   }
 }
 
-/** Returns one line for each possible transition of the chart that none of the paths takes. */
+/** Returns the lines about the possible transitions of the chart that none of the paths takes. */
 export function reportCoverage(
   meta: TaskMeta,
   { name, transitions }: TestedChart,
-  paths: readonly Path<unknown>[],
+  tests: PathTests,
   impossible: readonly Impossible[] = [],
 ): readonly string[] {
   const coverage = new BranchCoverage(transitions);
-  for (const { state } of paths.flatMap(({ steps }) => steps)) coverage.record(state.trace);
+  for (const { state } of tests.derived.flatMap(({ steps }) => steps)) coverage.record(state.trace);
   const rows = coverageRows(transitions, coverage, impossible);
-  const missed = rows.filter(isMissed).map(({ transition }) => `never: ${transition.name}`);
+  const missed = missedLines(rows, tests.survey.guards);
   meta.chartCoverage = { ...meta.chartCoverage, [name]: [summaryOf(rows), ...missed] };
   return missed;
 }

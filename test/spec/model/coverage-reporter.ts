@@ -14,7 +14,11 @@ const FIX = 'Fix: correct the guard, or see "Cover a new transition" in docs/spe
 export default class CoverageReporter extends QuietReporter {
   override onTestRunStart(files: readonly TestSpecification[]): void {
     super.onTestRunStart(files);
-    this.log('@xstate/test explores the charts. For all paths, that takes about half a minute.\n');
+    this.log('@xstate/test explores the charts.\n');
+  }
+
+  onTestCaseAnnotate(_test: TestCase, { message }: { readonly message: string }): void {
+    this.log(message);
   }
 
   override onTestModuleEnd(file: TestModule): void {
@@ -25,7 +29,7 @@ export default class CoverageReporter extends QuietReporter {
   override onTestRunEnd(...[files, errors, reason]: Parameters<Required<Reporter>['onTestRunEnd']>): void {
     super.onTestRunEnd(files, errors, reason);
     const tests = files.flatMap(({ children }) => [...children.allTests()]);
-    const reported = new Map(tests.flatMap((test) => Object.entries(test.meta().chartCoverage ?? {})));
+    const reported = tests.flatMap((test) => Object.entries(test.meta().chartCoverage ?? {}));
     const isUncovered = (test: TestCase) =>
       test.result().errors?.some(({ diff }) => diff?.includes('never: '));
     // The charts come from spec/, so that one without a path test is listed too.
@@ -38,10 +42,15 @@ export default class CoverageReporter extends QuietReporter {
       process.exitCode = 1;
     }
     // A run that selects tests by name measures nothing.
-    if (reported.size === 0 && reason === 'passed') return;
-    this.log('Coverage of transitions:');
-    for (const chart of charts)
-      this.log(`  ${chart.padEnd(width)}  ${(reported.get(chart) ?? [NOT_MEASURED]).join('\n    ')}`);
+    if (reported.length === 0 && reason === 'passed') return;
+    this.log('Coverage:');
+    for (const chart of charts) {
+      const [first = NOT_MEASURED, ...others] = reported.flatMap(([name, lines]) =>
+        name === chart ? lines : [],
+      );
+      this.log(`  ${chart.padEnd(width)}  ${first}`);
+      for (const line of others) this.log(`  ${''.padEnd(width)}  ${line}`);
+    }
     if (tests.some(isUncovered)) this.log(FIX);
   }
 }

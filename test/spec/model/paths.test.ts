@@ -3,10 +3,16 @@
  * every transition, and each path is a test.
  */
 
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { machines } from '../../../tools/paths/machines.ts';
+import { tryAllPairs } from '../../../tools/paths/pair-coverage.ts';
+import { pairLines } from '../../../tools/paths/report.ts';
+import type { SurveyedGraph } from '../../../tools/paths/survey.ts';
 import { PathTests, testNameOf } from '../../../tools/paths/transition-paths.ts';
 import { reportCoverage } from './chart-coverage.ts';
+import { surveyInParallel } from './parallel-survey.ts';
+
+let surveyed: Promise<readonly SurveyedGraph[]> | undefined;
 
 for (const machine of machines) {
   const paths = new PathTests(machine);
@@ -14,21 +20,31 @@ for (const machine of machines) {
 
   describe(`the graphs of ${machine.name}`, () => {
     // It does not run if `-t` selects only paths. Each of those then explores just what it needs.
-    beforeAll(() => void paths.exploreAll());
+    beforeEach(async ({ annotate }) => {
+      surveyed ??= surveyInParallel(annotate);
+      paths.exploreAll(await surveyed);
+    });
 
     test('have a path to every possible transition', ({ task }) => {
-      const derived = [...paths.exploreAll().values()];
-
       const missed = machine.charts.flatMap((chart) =>
-        reportCoverage(task.meta, chart, derived, machine.impossibleTransitions),
+        reportCoverage(task.meta, chart, paths, machine.impossibleTransitions),
       );
 
       expect(missed).toEqual([]);
     });
 
-    test('agree with the generated code on every edge', () => {
+    test('agree with the generated code on every edge and in every delay', () => {
       expect(survey.difference).toBeNull();
     });
+
+    for (const chart of machine.charts)
+      test(`agree with the generated code on every event in every state of ${chart.name}`, ({ task }) => {
+        const pairs = tryAllPairs(machine, chart, paths.derived);
+        task.meta.chartCoverage = { [chart.name]: pairLines(pairs) };
+
+        expect(pairs.difference).toBeNull();
+        expect(pairs.missing).toEqual([]);
+      });
 
     test('take only transitions of the generated table, and none that is declared impossible', () => {
       const complaints = survey.transitions.complaints(machine.impossibleTransitions ?? []);

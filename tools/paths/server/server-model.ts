@@ -1,5 +1,6 @@
 /** The model of a server, for comparing the chart with the generated code. */
 
+import { connect } from '../../../generated/server/connect.ts';
 import type { StepEffects, Timeout } from '../../../generated/server/role.ts';
 import { start, step } from '../../../generated/server/step.ts';
 import { type BootImage, bootServerState } from '../../../spec/boot.ts';
@@ -22,7 +23,7 @@ import { voteEvents } from './vote-events.ts';
 export type ServerSubject = Subject<ServerState, ServerEvent | Timeout, StepEffects>;
 
 /** The generated code in the repository. */
-export const generatedServer = { start, step } as ServerSubject;
+export const generatedServer = { start, step, connect } as ServerSubject;
 
 /** The transitions of the server chart and of the follower progress chart. */
 export const serverTransitions: readonly Transition[] = [

@@ -33,6 +33,6 @@ function followHint({ name, key }: Transition): TestPath<BootImage> | undefined 
   if (graph === undefined) return undefined;
   return testModelOf(graph, {
     reachedBy: ({ after }) => keysTaken(after.trace).filter((taken) => taken === key),
-    isTried: (event, depth) => show(eventForCode(event)) === events[depth],
+    isTried: (event, { depth }) => show(eventForCode(event)) === events[depth],
   }).getShortestPaths()[0];
 }

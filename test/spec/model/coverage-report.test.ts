@@ -13,7 +13,12 @@ function transition(number: number, on: string, more: Partial<Transition> = {}):
 }
 
 const transitions = [
-  transition(0, 'Opened', { name: 'door Opened [isClosed]', guard: 'isClosed', target: 'open', citation: '§1' }),
+  transition(0, 'Opened', {
+    name: 'door Opened [isClosed]',
+    guard: 'isClosed',
+    target: 'open',
+    citation: '§1',
+  }),
   transition(1, 'Locked'),
   transition(2, 'Burnt'),
 ];

@@ -4,13 +4,15 @@
  */
 
 import { beforeEach, describe, expect, test } from 'vitest';
-import { machines } from '../../../tools/paths/machines.ts';
+import { machines, server } from '../../../tools/paths/machines.ts';
 import { tryAllPairs } from '../../../tools/paths/pair-coverage.ts';
 import { pairLines } from '../../../tools/paths/report.ts';
 import type { SurveyedGraph } from '../../../tools/paths/survey.ts';
 import { PathTests, testNameOf } from '../../../tools/paths/transition-paths.ts';
 import { reportCoverage } from './chart-coverage.ts';
+import { compareWalk } from './compare-steps.ts';
 import { surveyInParallel } from './parallel-survey.ts';
+import { edgesOfRun, rareRuns } from './server/rare-runs.ts';
 
 let surveyed: Promise<readonly SurveyedGraph[]> | undefined;
 
@@ -64,3 +66,7 @@ for (const machine of machines) {
     });
   }
 }
+
+test.each(Object.entries(rareRuns))('generated code and chart agree when %s', (_, run) => {
+  expect(compareWalk(server.lockstep, edgesOfRun(run))).toBeNull();
+});

@@ -168,9 +168,7 @@ describe('the coverage report', () => {
 
     for (const { after } of edgesOf(graphOfThree(2, 2, 0.5))) coverage.record(after.trace);
 
-    expect(coverage.complaints([])).toContain(
-      'never: leader always [majorityHoldsNewEntry]',
-    );
+    expect(coverage.complaints([])).toContain('never: leader always [majorityHoldsNewEntry]');
   });
 
   test('names a transition that was taken although it is declared impossible', () => {

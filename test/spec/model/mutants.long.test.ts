@@ -1,0 +1,3 @@
+/** Mutates the generated code of every machine. */
+
+import './mutants.system.test.ts';

@@ -9,7 +9,7 @@ import { BindingCheck, refuseLateBindings } from './check/bindings.ts';
 import { checkGeneratedNames, checkRuleNames, checkStateNames } from './check/check-names.ts';
 import { checkChild } from './check/children.ts';
 import { checkCompleteness } from './check/completeness.ts';
-import { checkGuards } from './check/guards.ts';
+import { checkGuards, checkModuleState } from './check/guards.ts';
 import { checkRuntimeAssumptions, timingsOf } from './check/runtime-assumptions.ts';
 import { checkSettling } from './check/settling.ts';
 import { checkSignatures } from './check/signatures.ts';
@@ -87,6 +87,7 @@ async function readCharts(source: SpecSource): Promise<readonly Chart[]> {
   const charts: ReadChart[] = [];
   const whole = new Set<ReadChart>();
   checkRuleNames(source, refusals);
+  checkModuleState(source, refusals);
   for (const file of source.machineFiles) {
     const before = refusals.all.length;
     const syntax = new ChartSyntax(source, file);

@@ -129,6 +129,19 @@ export const ofImpureCode: readonly PlantedError[] = [
     says: 'Math.random() is not allowed',
   },
   {
+    title: 'a guard that changes a variable of its module',
+    change: [talking, 'return own.rings >= 3;\n}', 'return own.rings >= ++asked;\n}\n\nlet asked = 0;'],
+    at: [talking, 'let asked = 0;'],
+    says: 'This keeps state in a module',
+  },
+  {
+    title: 'an action that changes a constant of its module',
+    change: [talking, 'own.rings += 1;', 'own.rings += rung.push(own.id);'],
+    also: [talking, 'return own.rings >= 3;\n}', 'return own.rings >= 3;\n}\n\nconst rung: string[] = [];'],
+    at: [talking, 'own.rings += rung.push(own.id);'],
+    says: 'This keeps state in a module',
+  },
+  {
     title: 'the time in a rule',
     change: [talking, 'own.rings += 1;', 'own.rings += Date.now();'],
     at: [talking, 'Date.now()'],

@@ -1,4 +1,7 @@
-/** Checks that guards do not mutate the state. A guard may run several times in one step, or not at all. */
+/**
+ * Checks that guards do not mutate the state, and that no rule keeps state of its own. A guard may run
+ * several times in one step, or not at all.
+ */
 
 import { atomsOf } from '../../lib/chart/guard.ts';
 import type { Chart } from '../chart.ts';
@@ -21,6 +24,25 @@ export function checkGuards(source: SpecSource, chart: Chart, refusals: Refusals
     const problem = `The guard '${name}' changes the state, but a guard may only read it.`;
     refusals.add(source.location(write), problem, 'Do this in an action.', { topic: `guard ${name}` });
   }
+}
+
+/** Refuses a module-level `let`, and a change inside a module-level constant. */
+export function checkModuleState(source: SpecSource, refusals: Refusals): void {
+  // No server runs the checkers.
+  const files = source.files.filter(
+    (file) => !/^spec\/(proof|lemmas|properties)\//.test(source.pathOf(file)),
+  );
+  const variables = files.flatMap((file) => file.getVariableStatements());
+  const names = variables
+    .flatMap((one) => one.getDeclarations())
+    .flatMap((one) => [...namesIn(one.getNameNode())]);
+  const writes = [...variables, ...files.flatMap((file) => file.getFunctions())].flatMap((node) => {
+    if (Node.isVariableStatement(node) && node.getDeclarationKind() !== 'const') return node;
+    const used = names.filter((name) => node.getText().includes(name));
+    return used.length === 0 ? [] : (new Writes().find(node, new Set(used)) ?? []);
+  });
+  const problem = 'This keeps state in a module, which all servers of a process share and a restart loses.';
+  for (const write of writes) refusals.add(source.location(write), problem, 'Use a field of the state.');
 }
 
 /** Finds the first node that mutates a parameter, directly or in a called function. */
@@ -67,6 +89,8 @@ function changedBy(node: Node): Node | undefined {
     return operator.endsWith('=') && !comparisons.has(operator) ? objectOf(node.getLeft()) : undefined;
   }
   if (Node.isPostfixUnaryExpression(node)) return objectOf(node.getOperand());
+  if (Node.isPrefixUnaryExpression(node) && /^(\+\+|--)/.test(node.getText()))
+    return objectOf(node.getOperand());
   if (Node.isDeleteExpression(node)) return objectOf(node.getExpression());
   if (!Node.isCallExpression(node)) return undefined;
   const method = node.getExpression();

@@ -103,7 +103,7 @@ export function eventForCode<Event>(event: EventObject): Event {
   return (timer === undefined ? event : { type: 'Timeout', timer }) as Event;
 }
 
-/** Compares the lengths of a chart's timers with the generated ones. Returns the first difference, or null. */
+/** Compares the lengths of a chart's timers with the generated ones. Returns a difference, or null. */
 export function delayDifference({ id, implementations }: AnyStateMachine, generated: object = delays) {
   return firstDifference({ ...implementations.delays }, Reflect.get(generated, id), `delays.${id}`);
 }

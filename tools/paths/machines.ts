@@ -51,7 +51,9 @@ export const server: TestedMachine<ServerState, BootImage> = {
   lockstep: serverLockstep(),
   graphs: mainGraphs,
   fallbacks: topicGraphs.map((graph) => (events) => withSamples(graph, typesFor(events))),
-  samplesOf: (type, state) => sampleEvents(type as ServerEvent['type'], { state, servers: serversOf(state) }),
+  // One peer is enough, and the samples of a message are expensive.
+  samplesOf: (type, state) =>
+    sampleEvents(type as ServerEvent['type'], { state, servers: serversOf(state).slice(0, 2) }),
   shortcutTo,
   impossibleTransitions,
   impossibleDecisions,

@@ -9,7 +9,9 @@ import { SimulatedPages } from './simulated-page.ts';
 
 it('the page about path tests opens a path in the inspector', async () => {
   const { browser, address } = await SimulatedPages.start();
-  const transition = serverTransitions.find(({ name }) => name === 'follower ElectionRequested [isVoter && diskHasRoom && leasesBindOperators]');
+  const transition = serverTransitions.find(
+    ({ name }) => name === 'follower ElectionRequested [isVoter && diskHasRoom && leasesBindOperators]',
+  );
   const path = pathToTarget(transition?.name ?? '');
   if (transition === undefined || path === null) throw new Error('The chart has no such transition.');
   const link = linkTo(path, address.replace(/\/$/, ''));

@@ -35,7 +35,7 @@ export async function surveyInParallel(print: (line: string) => unknown): Promis
       }),
   );
   // The last graph of the server is the largest, so it starts first.
-  const graphs = machines.flatMap((machine) => machine.graphs.toReversed());
+  const graphs = machines.flatMap((machine) => [...machine.graphs.slice(-1), ...machine.graphs.slice(0, -1)]);
   const waiting = graphs.values();
   const surveyed: SurveyedGraph[] = [];
   const surveyIn = async (one: Subprocess) => {

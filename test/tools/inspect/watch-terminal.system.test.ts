@@ -28,7 +28,9 @@ it('an unsafe edit gets its counterexample from the first search', async () => {
 it('a safe edit gets the tests of its transition, and the same code as from a new generator', async () => {
   const output = await watched.save(unedited.replace(GUARDS, "'logIsUpToDate', 'voteIsFree'"), ...RESULTS);
 
-  expect(output).toMatch(/edited transitions: 1 of 1 pass.\n {2}✓ follower RequestVoteRequest \[.*\] → follower/);
+  expect(output).toMatch(
+    /edited transitions: 1 of 1 pass.\n {2}✓ follower RequestVoteRequest \[.*\] → follower/,
+  );
   expect(output).toContain('has found no violation');
   expect(await watched.start('tools/generate/main.ts', '--check').succeeded()).toBe('');
 });

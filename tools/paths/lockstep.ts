@@ -121,15 +121,13 @@ export function differenceFrom<State>(after: Traced, { live, trace }: Run<State>
  * Removing that field needs a copy, so it is done only to describe a mismatch.
  */
 function stateDifference(chart: Readonly<Record<string, unknown>>, live: object): string | null {
-  const fields = live as Readonly<Record<string, unknown>>;
-  let fieldCount = 0;
-  let isSame = true;
-  for (const name in chart) {
-    fieldCount += 1;
-    isSame &&= name in fields && firstDifference(chart[name], fields[name]) === null;
-  }
-  if (isSame && Object.keys(fields).length === fieldCount + 1) return null;
-  const { role: _, ...state } = fields;
+  // Reading all values at once is faster than looking up each. Both sides keep the order of their fields.
+  const [names, liveNames] = [Object.keys(chart), Object.keys(live)];
+  const liveValues = Object.values(live);
+  const isSame = (value: unknown, at: number) =>
+    names[at] === liveNames[at] && firstDifference(value, liveValues[at]) === null;
+  if (liveNames.length === names.length + 1 && Object.values(chart).every(isSame)) return null;
+  const { role: _, ...state } = live as Readonly<Record<string, unknown>>;
   return firstDifference(chart, state, 'state');
 }
 

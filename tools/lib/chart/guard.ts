@@ -55,7 +55,7 @@ function withoutSingleLists(guard: Guard): Guard {
   return isSingle ? withoutSingleLists(guard.parts[0] as Guard) : guard;
 }
 
-export function holds(guard: Guard, atoms: ReadonlyMap<string, boolean>): boolean {
+export function holds(guard: Guard, atoms: Pick<ReadonlyMap<string, boolean>, 'get'>): boolean {
   if (guard.kind === 'atom') return atoms.get(guard.name) === true;
   if (guard.kind === 'or') return guard.parts.some((operand) => holds(operand, atoms));
   const all = guard.parts.every((operand) => holds(operand, atoms));

@@ -37,7 +37,16 @@ export const isUpToDate = (one: Position, other: Position) =>
 
 /** Unlike `sameMembers`, it also compares the addresses. */
 export const sameConfiguration = (one: Configuration | null, other: Configuration | null) =>
-  one === other || JSON.stringify(one) === JSON.stringify(other);
+  one === other || (one !== null && other !== null && textOf(one) === textOf(other));
+
+/** Configurations never change, and the lemmas compare the same few after every step. */
+const texts = new WeakMap<Configuration, string>();
+
+function textOf(configuration: Configuration): string {
+  const text = texts.get(configuration) ?? JSON.stringify(configuration);
+  texts.set(configuration, text);
+  return text;
+}
 
 /** `the learners n3, but that of its log has none`: the first part in which the two differ. */
 export function contrast(own: Configuration, ofLog: Configuration): string {

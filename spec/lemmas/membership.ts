@@ -16,7 +16,7 @@ import {
 import { hasVote, votingServers } from '../properties/majorities.ts';
 import type { Configuration, LogEntry, NodeId } from '../vocabulary.ts';
 import { contrast, type EntryNode, sameConfiguration } from './entry-tree.ts';
-import { configurationAt, type History, type RecordedStep } from './history.ts';
+import { configurationAt, type RecordedStep } from './history.ts';
 import { firstOf, type Guarantee } from './lemma.ts';
 import { quorumsMeet } from './quorums.ts';
 
@@ -193,9 +193,9 @@ function versionIsSupported(step: RecordedStep): string | null {
   });
 }
 
-function removedServersLeave({ event }: RecordedStep, { requests }: History): string | null {
+function removedServersLeave({ event, own }: RecordedStep): string | null {
   if (event?.type !== 'ReconfigurationRequested') return null;
-  const next = requests.get(event.token)?.entries[0]?.configuration;
+  const next = own.requests.get(event.token)?.entries[0]?.configuration;
   if (!next) return null;
   const wasMember = (id: NodeId, position: number) =>
     !event.changes.slice(0, position).some((one) => one.id === id && one.kind.startsWith('add'));

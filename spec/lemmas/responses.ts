@@ -29,8 +29,9 @@ export const trueResponses: Guarantee = {
   ],
 };
 
-function requestsWaitForOwnEntries(step: RecordedStep, { requests, committed }: History): string | null {
+function requestsWaitForOwnEntries(step: RecordedStep, { committed }: History): string | null {
   const { state, log, isLeader } = step;
+  const { requests } = step.own;
   const isSafe = (node: EntryNode | undefined) =>
     node !== undefined && contains(log, node) && (isLeader || contains(committed, node));
   for (const { token, index, count } of state.pendingProposals)
@@ -59,14 +60,13 @@ function lastOfChange(first: EntryNode, log: EntryNode): EntryNode | undefined {
 
 function responsesAreTrue(step: RecordedStep, history: History): string | null {
   const { answers, created } = step;
-  const { requests } = history;
   if (answers.length === 0 && created.length === 0) return null;
-  const contradiction = firstOf(requests.values(), contradictionIn);
+  const contradiction = firstOf(history.requests, contradictionIn);
   if (contradiction !== null) return contradiction;
   for (const answer of answers)
     for (let offset = 0; offset < answer.count; offset += 1) {
-      const request = requests.get(answer.token + offset);
-      if (request?.server !== step.id) return 'It responds to a request that it has not received.';
+      const request = step.own.requests.get(answer.token + offset);
+      if (request === undefined) return 'It responds to a request that it has not received.';
       if (answer.outcome === 'done' && !isDone(request, answer.index + offset, step, history))
         return `It acknowledges a ${request.event.type} at index ${answer.index + offset}, which is not done.`;
     }

@@ -7,6 +7,7 @@ import type { ServerView, StepView } from '../../../spec/properties/cluster-view
 import { InvariantChecker } from '../../../spec/properties/invariant-checker.ts';
 import type { Violation } from '../../../spec/properties/invariants.ts';
 import { simpleConfiguration } from '../../../spec/rules/membership.ts';
+import { acceptRead } from '../../../spec/rules/reads.ts';
 import type { PlacedConfiguration, ServerState } from '../../../spec/state.ts';
 import type {
   Configuration,
@@ -167,14 +168,7 @@ function stateOf(id: NodeId, role: string, planted: Planted): ServerState {
   state.configurations = [...earlier, { index: configurationIndex, configuration }] as PlacedConfiguration[];
   for (const index of pending)
     state.pendingProposals.push({ token: index, index: index as LogIndex, count: 1 });
-  if (readsWait)
-    state.pendingReads.push({
-      token: 1,
-      count: 1,
-      readIndex: state.commitIndex,
-      round: readRound + 1,
-      atMs: null,
-    });
+  if (readsWait) acceptRead(state, { type: 'ClientRead', token: 1, count: 1 });
   plantFollowers(state, planted);
   if (role.startsWith('leader')) state.uncommittedBytes = uncommittedOf(state);
   return state;

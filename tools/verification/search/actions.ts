@@ -47,13 +47,15 @@ export type ServerAction =
   /**
    * A power failure and restart, after the first `keptCount` queued writes have reached the disk. Snapshots
    * are written independently of the log, so one may become durable before older writes. With
-   * `leaseLimits`, the server restarts with these instead of its last ones.
+   * `leaseLimits`, the server restarts with these instead of its last ones. With `swapsLimits`, it takes the
+   * other of the cluster's two sets of limits than at its first start.
    */
   | (OfServer & {
       readonly kind: 'crash';
       readonly keptCount: number;
       readonly keepsSnapshot: boolean;
       readonly leaseLimits?: LeaseLimits;
+      readonly swapsLimits?: boolean;
     })
   /** The server fails for good. Only the liveness check follows. */
   | (OfServer & { readonly kind: 'outage' })

@@ -176,6 +176,7 @@ class FairRun {
       if (this.#leader() !== leader || this.#run.safety.violation !== null) return null;
       if (this.#unfinishedUnder(leader) === null) return null;
       this.#endOldLeaders(leader);
+      this.#timeOutRequests(leader);
       this.#heartbeats(leader);
       // The leader aborts a pending transfer at its next quorum check.
       this.#expire(leader, quorumCheck);
@@ -188,6 +189,19 @@ class FairRun {
     for (const [server, { live }] of this.#run.servers.entries())
       for (const timer of server === leader || !leads(live) ? [] : [heartbeat, quorumCheck])
         this.#expire(server, timer);
+  }
+
+  /**
+   * Fires the timers of the servers that owe a response, because a request may end by a timeout. Heartbeats
+   * keep restarting the election timers of a member, but no longer those of a removed server.
+   */
+  #timeOutRequests(leader: number): void {
+    const { configuration } = this.#serverAt(leader).live;
+    const members = [...votingServers(configuration), ...configuration.learners];
+    for (const [server, { live, openRequests }] of this.#run.servers.entries()) {
+      const timers = members.includes(live.id) ? otherTimers : serverTimers.keys();
+      if (openRequests.length > 0) for (const timer of timers) this.#expire(server, timer);
+    }
   }
 
   #unfinishedUnder(leader: number): string | null {

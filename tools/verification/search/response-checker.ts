@@ -1,58 +1,54 @@
 /** Checks the responses to clients against what is committed. */
 
-import type { Answer, Configuration, LogEntry, MemberChange } from '../../../generated/vocabulary.ts';
+import type {
+  Answer,
+  Configuration,
+  LogEntry,
+  MemberChange,
+  ServerEvent,
+  ServerMessage,
+} from '../../../generated/vocabulary.ts';
 
-/** The commands of one proposal. Their tokens are token, token + 1 and so on. */
-interface Proposal {
-  readonly token: number;
-  readonly commands: readonly Uint8Array[];
+/** An event of one or more clients. Their tokens are event.token, event.token + 1 and so on. */
+export interface ClientRequest {
+  readonly event: Extract<Exclude<ServerEvent, ServerMessage>, { readonly token: number }>;
+  readonly count: number;
+  /** The highest index whose effect a client may have seen when the request arrived. @thesis §6.4 */
+  readonly mustSee: number;
 }
 
-interface ChangeRequest {
-  readonly token: number;
-  readonly changes: readonly MemberChange[];
-}
-
-/** Only this many of the most recent requests are tracked. */
-const KNOWN_PROPOSALS = 6;
+/** Only this many of the most recently rejected commands are tracked. */
+const KNOWN_REFUSALS = 6;
 
 export class ResponseChecker {
-  #proposals: readonly Proposal[] = [];
-  #changes: readonly ChangeRequest[] = [];
   /** Rejected commands. They must never commit, because their clients may retry them. */
   #refused: readonly Uint8Array[] = [];
 
   copy(): ResponseChecker {
     const copy = new ResponseChecker();
-    copy.#proposals = this.#proposals;
-    copy.#changes = this.#changes;
     copy.#refused = this.#refused;
     return copy;
-  }
-
-  propose(token: number, commands: readonly Uint8Array[]): void {
-    this.#proposals = [...this.#proposals.slice(1 - KNOWN_PROPOSALS), { token, commands }];
-  }
-
-  requestChange(token: number, changes: readonly MemberChange[]): void {
-    this.#changes = [...this.#changes.slice(1 - KNOWN_PROPOSALS), { token, changes }];
   }
 
   /**
    * Returns an error message if the response is wrong. `entryAt` returns undefined if the entry is not known.
    */
-  checkResponse(answer: Answer, entryAt: (index: number) => LogEntry | undefined): string | null {
+  checkResponse(
+    answer: Answer,
+    { event }: ClientRequest,
+    entryAt: (index: number) => LogEntry | undefined,
+  ): string | null {
     const { outcome, token, count } = answer;
     if (outcome !== 'done' && outcome !== 'refused') return null;
-    const request = this.#changes.find((one) => one.token === token);
-    if (request !== undefined && 'index' in answer) {
+    if (event.type === 'ReconfigurationRequested' && 'index' in answer) {
       const configuration = entryAt(answer.index)?.configuration ?? null;
-      return configuration && missingChange(request.changes, configuration);
+      return configuration && missingChange(event.changes, configuration);
     }
+    if (event.type !== 'ClientProposal') return null;
     for (let position = 0; position < count; position += 1) {
-      const command = this.#commandOf(token + position);
+      const command = event.commands[token + position - event.token];
       if (command === undefined) continue;
-      if (outcome === 'refused') this.#refused = [...this.#refused.slice(1 - KNOWN_PROPOSALS), command];
+      if (outcome === 'refused') this.#refused = [...this.#refused.slice(1 - KNOWN_REFUSALS), command];
       const entry = 'index' in answer ? entryAt(answer.index + position) : undefined;
       if (entry !== undefined && entry.command !== command)
         return `It tells a client that its command is entry ${entry.index}, which is another one.`;
@@ -71,13 +67,6 @@ export class ResponseChecker {
       return `Entry ${index} is committed, but a client was told that this command has no effect.`;
     const first = earlier.find((one) => one.command === command);
     return first === undefined ? null : `One command is committed twice, at ${first.index} and ${index}.`;
-  }
-
-  #commandOf(token: number): Uint8Array | undefined {
-    const proposal = this.#proposals.find(
-      (one) => one.token <= token && token < one.token + one.commands.length,
-    );
-    return proposal?.commands[token - proposal.token];
   }
 }
 

@@ -5,13 +5,10 @@
  */
 
 import type { Server } from '../../../generated/server/role.ts';
-import type { Answer, LogEntry, MemberChange, NodeId } from '../../../generated/vocabulary.ts';
+import type { Answer, LogEntry, NodeId } from '../../../generated/vocabulary.ts';
 import { entryIn, sameEntry } from '../../../spec/properties/cluster-view.ts';
 import { invariants, type Violation } from '../../../spec/properties/invariants.ts';
-import { ResponseChecker } from './response-checker.ts';
-
-/** Proposals have tokens from this value up; other requests have smaller ones. */
-export const FIRST_PROPOSAL = 2_000_000;
+import { type ClientRequest, ResponseChecker } from './response-checker.ts';
 
 export const leads = ({ role }: Pick<Server, 'role'>) => role.startsWith('leader');
 
@@ -21,15 +18,6 @@ const otherNames: Readonly<Record<string, string>> = {
   lease: 'one server at a time is sure to lead',
   halt: 'the core neither halts nor throws',
 };
-
-interface OpenRead {
-  readonly token: number;
-  /** The highest index whose effect a client may have seen when the read began. @thesis §6.4 */
-  readonly mustSee: number;
-}
-
-/** Only this many of the most recent reads are tracked. */
-const OPEN_READS = 4;
 
 /** The server's state before its step. */
 export type Before = Pick<Server, 'role' | 'currentTerm' | 'commitIndex'>;
@@ -43,12 +31,11 @@ export class SafetyChecker {
   committed: readonly LogEntry[] = [];
   #leaders: readonly (NodeId | undefined)[] = [];
   readonly #requests: ResponseChecker;
-  #reads: readonly OpenRead[] = [];
   /**
    * The last index whose effect a client may have seen. Whatever any server has applied counts: a follower
    * shows it to watches, and to the reads that were waiting for an earlier index.
    */
-  #seenIndex = 0;
+  seenIndex = 0;
 
   constructor(requests = new ResponseChecker()) {
     this.#requests = requests;
@@ -59,8 +46,7 @@ export class SafetyChecker {
     copy.violation = this.violation;
     copy.committed = this.committed;
     copy.#leaders = this.#leaders;
-    copy.#reads = this.#reads;
-    copy.#seenIndex = this.#seenIndex;
+    copy.seenIndex = this.seenIndex;
     return copy;
   }
 
@@ -68,18 +54,6 @@ export class SafetyChecker {
   report(id: string, server: NodeId, seen: string): void {
     const name = otherNames[id] ?? invariants.find((one) => one.id === id)?.name ?? id;
     this.violation ??= { id, name, server, seen };
-  }
-
-  beginRead(token: number): void {
-    this.#reads = [...this.#reads.slice(1 - OPEN_READS), { token, mustSee: this.#seenIndex }];
-  }
-
-  propose(token: number, commands: readonly Uint8Array[]): void {
-    this.#requests.propose(token, commands);
-  }
-
-  requestChange(token: number, changes: readonly MemberChange[]): void {
-    this.#requests.requestChange(token, changes);
   }
 
   /** The latest term that had a leader. */
@@ -100,7 +74,7 @@ export class SafetyChecker {
   checkApplied(server: Server, entry: LogEntry, after: number): void {
     if (entry.index !== after + 1)
       this.report('I4', server.id, `It applies entry ${entry.index} after entry ${after}.`);
-    this.#seenIndex = Math.max(this.#seenIndex, entry.index);
+    this.seenIndex = Math.max(this.seenIndex, entry.index);
     const known = this.committed[entry.index - 1];
     if (known === undefined || sameEntry(entry, known)) return;
     this.report('I4', server.id, `It applies ${positionOf(entry)}, but ${positionOf(known)} was committed.`);
@@ -111,25 +85,24 @@ export class SafetyChecker {
       this.report('I9', server.id, `It replaces its committed entry ${from.index} by ${positionOf(from)}.`);
   }
 
-  checkResponse(server: Server, given: Answer): void {
-    const { outcome, token, ...answer } = given;
+  checkResponse(server: Server, answer: Answer, request: ClientRequest): void {
+    const { event, mustSee } = request;
     const entryAt = (index: number) => entryIn(server, index) ?? this.committed[index - 1];
-    const wrong = this.#requests.checkResponse(given, entryAt);
+    const wrong = this.#requests.checkResponse(answer, request, entryAt);
     if (wrong !== null) this.report('answer', server.id, wrong);
-    if (outcome === 'done' && token >= FIRST_PROPOSAL && 'index' in answer) {
+    if (answer.outcome === 'done' && event.type === 'ClientProposal') {
       const last = answer.index + answer.count - 1;
       if (last > this.committed.length) this.#recordCommitted(server, this.committed.length, last);
-      this.#seenIndex = Math.max(this.#seenIndex, last);
+      this.seenIndex = Math.max(this.seenIndex, last);
     }
-    if (outcome !== 'readable' || !('index' in answer)) return;
-    const read = this.#reads.find((one) => one.token === token);
+    if (answer.outcome !== 'readable') return;
     const shown = Math.min(server.lastApplied, answer.index);
     // A no-op changes no data, so no client can tell that a read has missed one.
-    if (read !== undefined && this.committed.slice(shown, read.mustSee).some(({ kind }) => kind !== 'noop'))
+    if (this.committed.slice(shown, mustSee).some(({ kind }) => kind !== 'noop'))
       this.report(
         'I15',
         server.id,
-        `It answers a read with its data as of entry ${shown}, but clients could see entry ${read.mustSee} before the read began.`,
+        `It answers a read with its data as of entry ${shown}, but clients could see entry ${mustSee} before the read began.`,
       );
   }
 

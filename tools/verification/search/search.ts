@@ -236,15 +236,16 @@ class Search {
     return shorten(finding, (fewer) => repeat(fewer, this.#context));
   }
 
-  /** A report names the cluster version, which would mislead if the violation did not need it. */
-  #withoutVersion(finding: Finding): Finding {
-    const settings = { ...finding.settings, clusterVersion: undefined };
-    return repeat({ ...finding, settings }, this.#context) ?? finding;
+  /** A report names these settings, which would mislead if the violation did not need them. */
+  #withUsualSettings(finding: Finding): Finding {
+    for (const usual of [{ clusterVersion: undefined }, { otherLimits: undefined }, { isRestored: false }])
+      finding = repeat({ ...finding, settings: { ...finding.settings, ...usual } }, this.#context) ?? finding;
+    return finding;
   }
 
   /** A run may spend most of its steps on adding voters. Without them it often needs only its last steps. */
   #simplified(finding: Finding): Finding {
-    const shortest = this.#withoutVersion(this.#shortened(finding));
+    const shortest = this.#withUsualSettings(this.#shortened(finding));
     const { actions, settings } = shortest;
     if (settings.voters === settings.size) return shortest;
     const allVoters = { ...settings, voters: settings.size, firstVoter: 0 };

@@ -12,11 +12,12 @@ import {
   type LogIndex,
   type NodeId,
   type ServerMessage,
+  type SnapshotMetadata,
   type Term,
 } from '../../../generated/vocabulary.ts';
 import type { QueuedEffect } from '../../../spec/lemmas/step.ts';
 import { type DiskView, survivingLog, termIn } from '../../../spec/properties/cluster-view.ts';
-import type { SnapshotWrite } from './snapshot-writes.ts';
+import { type SnapshotWrite, snapshotBytes } from './snapshot-writes.ts';
 
 const emptyDisk: DiskView = {
   currentTerm: 0 as Term,
@@ -47,6 +48,17 @@ export class SearchedDisk {
     copy.isFull = this.isFull;
     copy.snapshot = this.snapshot;
     return copy;
+  }
+
+  /** Gives the empty disk a snapshot that ends with this configuration entry. */
+  restore({ index, term, configuration }: LogEntry): void {
+    const snapshot = {
+      lastIncludedIndex: index,
+      lastIncludedTerm: term,
+      configuration,
+      bytes: snapshotBytes,
+    };
+    this.#change({ currentTerm: term, snapshot: snapshot as SnapshotMetadata, logStart: { index, term } });
   }
 
   get hasWork(): boolean {

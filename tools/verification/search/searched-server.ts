@@ -13,6 +13,7 @@ import { lastIndexOf, termIn } from '../../../spec/properties/cluster-view.ts';
 import { leaseCovers } from '../../../spec/rules/leases.ts';
 import { confirmedRound } from '../../../spec/rules/reads.ts';
 import type { Slowness } from './actions.ts';
+import type { ClientRequest } from './response-checker.ts';
 import type { SearchedDisk } from './searched-disk.ts';
 
 export class SearchedServer {
@@ -30,6 +31,8 @@ export class SearchedServer {
   startedMs = 0;
   /** Immutable. */
   rounds: LeaseRounds = noRounds;
+  /** The requests since its start, in the order of their tokens. Immutable. */
+  requests: readonly ClientRequest[] = [];
   /** The tokens of the pending client requests. Immutable. */
   openRequests: readonly number[] = [];
   /** Cached hashes of the state class, see state-classes.ts; 0 if not computed yet. */
@@ -54,8 +57,15 @@ export class SearchedServer {
     copy.machineIndex = this.machineIndex;
     copy.startedMs = this.startedMs;
     copy.rounds = this.rounds;
+    copy.requests = this.requests;
     copy.openRequests = this.openRequests;
     return copy;
+  }
+
+  /** As in the runtime, each server counts all its requests from 1, and starts again when it restarts. */
+  get nextToken(): number {
+    const last = this.requests.at(-1);
+    return last === undefined ? 1 : last.event.token + last.count;
   }
 
   get isApplying(): boolean {
@@ -101,6 +111,5 @@ export function isSureToLead({ live, rounds: { confirmed } }: SearchedServer, no
 /** True if the leader would serve a read without asking a majority. No operator may overrule that lease. */
 export function readsByLease({ live }: SearchedServer, atMs: number): boolean {
   if (live.leaseLimits?.yieldsToOperator) return false;
-  const read = { token: 0, count: 1, readIndex: live.commitIndex, round: 0, atMs };
-  return leaseCovers(live, read, confirmedRound(live));
+  return leaseCovers(live, { atMs }, confirmedRound(live));
 }

@@ -36,8 +36,7 @@ export class LeaseCheck {
 
   #checkServer({ id, role, state, clockFault }: LeasingServer, tick: number): string | null {
     if (state.currentTerm >= this.#ledTerm || !role.startsWith('leader')) return null;
-    const read = { token: 0, count: 1, readIndex: state.commitIndex, round: 0, atMs: clockFault.nowMs(tick) };
-    if (!leaseCovers(state, read, confirmedRound(state))) return null;
+    if (!leaseCovers(state, { atMs: clockFault.nowMs(tick) }, confirmedRound(state))) return null;
     return `${id} has a lease in term ${state.currentTerm}, and ${this.#leaderId} has led term ${this.#ledTerm}.`;
   }
 }

@@ -48,9 +48,9 @@ export function edit(path: string, from: string, to: string): void {
 
 export async function verify(
   cwd: string,
-  flag: string,
+  ...flags: readonly string[]
 ): Promise<{ code: number; verdict: string; text: string }> {
-  const words = ['--import', 'tsx', 'tools/verification/verify/main.ts', '--json', flag];
+  const words = ['--import', 'tsx', 'tools/verification/verify/main.ts', '--json', ...flags];
   const {
     code = 0,
     stdout,

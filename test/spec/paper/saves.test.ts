@@ -8,7 +8,7 @@ import {
   saveShouldWait,
 } from '../../../spec/rules/saves.ts';
 import type { NodeId } from '../../../spec/vocabulary.ts';
-import { accepted, appendEntries, entriesApplied, reconfiguration, timeoutNow } from './events.ts';
+import { accepted, appendEntries, entriesApplied, proposal, reconfiguration, timeoutNow } from './events.ts';
 import { candidate, follower, type Given, leader, preCandidate } from './server-fixture.ts';
 
 const short = { type: 'SaveStageChanged', stage: 'short' } as const;
@@ -59,6 +59,13 @@ describe('a leader', () => {
 
   test('transfers leadership for a long save, to a voter that is not saving (thesis §3.10)', () => {
     expect(leading('starting', 'ready').step(long).server.transfer).toMatchObject({ target: 'n3' });
+  });
+
+  test('prefers the ready voter with most entries as its successor (thesis §3.10)', () => {
+    const server = leading('ready', 'ready').step({ type: 'CompactionRequested' }).step(proposal(1, 7));
+    server.step(accepted({ from: 'n3', matchIndex: 2 }));
+
+    expect(server.step(long).server.transfer).toMatchObject({ target: 'n3' });
   });
 
   test('keeps leadership for a short save, and defers commands (thesis §3.10)', () => {

@@ -5,7 +5,7 @@ import type { RaftNode } from '../../member/raft-node.ts';
 import type { Transport } from '../../raft/transport/transport.ts';
 
 /** A server drops its messages to the servers in `to`, and those from the servers in `from`. */
-interface CutPeers {
+export interface CutPeers {
   readonly to: readonly string[];
   readonly from: readonly string[];
 }

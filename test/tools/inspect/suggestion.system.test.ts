@@ -47,7 +47,7 @@ describe('the sentences of the opening page', () => {
       'with a leader of a minority',
       [...replaced, 'crash n3', 'crash n4'],
       ledTwice,
-      'n2 reaches only n5, so it cannot commit. No other server reaches a majority either.',
+      'n2 reaches only n5: two of five are not a majority, so it cannot commit. No other server reaches a majority either.',
     ],
     [
       'with a leader that is cut off',

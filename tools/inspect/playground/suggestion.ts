@@ -50,11 +50,12 @@ function whileLed({ reached, quorum }: Situation, leader: string, seen: Seen): S
   };
 }
 
-function withoutQuorum({ reached, isMajorityConnected }: Situation, leader: string): string {
+function withoutQuorum({ servers, reached, isMajorityConnected }: Situation, leader: string): string {
   const others = reached.filter((id) => id !== leader);
   const fact = `${leader} reaches ${others.length === 0 ? 'no other server' : `only ${listOf(others)}`}`;
   if (isMajorityConnected) return `${fact}, so it cannot commit. The others elect a new leader.`;
-  return `${fact}, so it cannot commit. No other server reaches a majority either.`;
+  const minority = `${share(reached, servers)} are not a majority`;
+  return `${fact}: ${minority}, so it cannot commit. No other server reaches a majority either.`;
 }
 
 function withoutMajority({ servers, running, isAnyLinkCut }: Situation): Suggestion {

@@ -206,6 +206,8 @@ it('shows actors without a chart, and their events, not as servers', async () =>
 
 it('draws no actor of a program as a server beside a cluster, and opens them on request', async () => {
   const { page, errors, url } = await openInspector((await watchedNode()).url);
+  // The page switches to Health when the first sample arrives.
+  await page.waitForSelector('.verdict h2');
   await page.click('button:text-is("Now")');
   await page.waitForSelector('[data-server=n1]');
   const inspector = createWebSocketInspector({ url: url.replace('http', 'ws') });

@@ -200,7 +200,8 @@ export async function counterexampleOf(
     await runTool(root, ['tools/verification/simulate/main.ts', ...flags, '--trace', trace], signal);
     return readFileSync(trace, 'utf8');
   }
-  const path = /npm run inspect -- (.+\.ndjson)$/m.exec(output)?.[1];
+  // A run with the harm follows the one that only breaks a lemma.
+  const path = output.match(/(?<=npm run inspect -- ).+\.ndjson$/gm)?.at(-1);
   return path === undefined ? null : readFileSync(resolve(root, path), 'utf8');
 }
 

@@ -63,9 +63,11 @@ export interface SearchOptions {
   readonly paths?: CorePaths;
   /**
    * After a broken lemma or a liveness violation, the search looks for a safety violation for at most this
-   * many phases. Default: 20,000.
+   * many phases. Default: 2,000.
    */
   readonly phasesAfterFinding?: number;
+  /** A run of an earlier search that breaks a lemma. This search goes on from its last step. */
+  readonly brokenRun?: Finding | null;
 }
 
 export interface SearchResult {
@@ -112,7 +114,8 @@ const LEAD_SIZES = [2, 3, 3, 3, 4, 4, 4, 5];
 const REPLAY_PHASES = 3;
 /** A deep search that has broken no lemma in this many phases follows leads nevertheless. */
 const PHASES_FOR_LEMMAS = 10_000;
-const PHASES_AFTER_FINDING = 20_000;
+/** About a second: a violation that is this near spares the user the report of a lemma. */
+const PHASES_AFTER_FINDING = 2000;
 
 /** Deterministic, if `mayContinue` is. */
 export function search(options: SearchOptions): SearchResult {
@@ -162,7 +165,8 @@ class Search {
   }
 
   run(): SearchResult {
-    const { charts = allCharts, isDeep } = this.#options;
+    const { charts = allCharts, isDeep, brokenRun } = this.#options;
+    if (brokenRun) this.#record(brokenRun, this.#emptyPrefix());
     const modelFinding = this.#runRounds(charts);
     const { safety, lemma, liveness } = this.#findings;
     const finding = safety ?? (isDeep ? (liveness ?? lemma) : (lemma ?? liveness));

@@ -86,7 +86,7 @@ export async function describeCounterexample(
       ? []
       : ['Rules that ran in the last step:', ...lastRules]),
     '',
-    ...(severity === 'lemma' ? [...LEMMA_ADVICE, ''] : []),
+    ...(severity === 'lemma' ? [LEMMA_ADVICE, ''] : []),
     ...(trace === null
       ? []
       : [
@@ -96,10 +96,11 @@ export async function describeCounterexample(
   ];
 }
 
-const LEMMA_ADVICE = [
-  'The search went on, and no run has turned this into a violation that users would see.',
-  'If the edit is safe for another reason, it needs its own argument: see docs/spec/proof.md.',
-];
+const LEMMA_ADVICE =
+  'Users would see no harm in this run. If the edit is safe, it needs its own argument: see docs/spec/proof.md.';
+
+export const describeNoHarm = (searched: string): string =>
+  `NO HARM FOUND in ${searched}. That does not show that the edit is safe, so the verdict above stands.`;
 
 function describeLemma(violation: Violation): readonly string[] {
   if (violation.id === OUTSIDE_MODEL)

@@ -1,15 +1,15 @@
 /**
- * `verify --deep`: long searches for a violation that users would see. They are numbered by their seeds, and
- * independent, so any machine can run any of them.
+ * Long searches for a violation that users would see, after an undecided verdict or with `--deep`. They are
+ * numbered by their seeds, and independent, so any machine can run any of them.
  */
 
 import { availableParallelism } from 'node:os';
 import { type Shard, shareOf } from '../../../lib/shard.ts';
 import { isFinal, type Severity } from '../../search/finding.ts';
 import { type PreparedSearch, SearchProcess } from './search-safety.ts';
-import type { ReportedFinding } from './search-worker.ts';
+import type { ReportedFinding, SearchPlan } from './search-worker.ts';
 
-export interface DeepOptions {
+export interface DeepOptions extends Pick<SearchPlan, 'brokenRun' | 'endsAtMs'> {
   /** Of all shards together. It may be infinite. */
   readonly searches: number;
   readonly shard: Shard;
@@ -39,16 +39,16 @@ const SEARCHES_AFTER_STALL = 6;
 /** Returns the searches that have ended. Ctrl-C ends all of them, as a safety violation does. */
 export async function searchDeeply(
   prepared: PreparedSearch,
-  options: DeepOptions,
+  { searches: wanted, shard, ...plan }: DeepOptions,
   { onProgress, onFinding }: DeepEvents,
 ): Promise<readonly DeepSearch[]> {
   const searches: DeepSearch[] = [];
   const children = Array.from(
-    { length: Math.min(availableParallelism(), options.searches) },
+    { length: Math.min(availableParallelism(), wanted) },
     () => new SearchProcess(prepared),
   );
   const done = new Map<number, number>();
-  const indexes = shareOf(options.searches, options.shard);
+  const indexes = shareOf(wanted, shard);
   const count = (index: number, phases: number) =>
     onProgress([...done.set(index, phases).values()].reduce((sum, one) => sum + one));
   const stop = () => {
@@ -57,7 +57,7 @@ export async function searchDeeply(
   };
   const runSearches = async (child: SearchProcess) => {
     for (const index of indexes) {
-      const task = { seed: index + 1, phases: options.phases, isDeep: true, near: 'edit' } as const;
+      const task = { ...plan, seed: index + 1, isDeep: true, near: 'edit' } as const;
       const result = await child.run(task, (phases) => count(index, phases));
       if (result === null) return;
       const { phases, branches, counterexample: found } = result;
@@ -71,6 +71,7 @@ export async function searchDeeply(
         (stall >= 0 && searches.length > stall + SEARCHES_AFTER_STALL)
       )
         stop();
+      if (Date.now() >= (plan.endsAtMs ?? Infinity)) return;
     }
   };
   // A search that is evicted from its machine must not look as if it were complete.

@@ -24,7 +24,11 @@ export interface SearchPlan {
   readonly seed: number;
   /** The budget. It is work and not time, so a seed gives the same result on every machine. */
   readonly phases: number;
+  /** The search ends at this time of `Date.now()`, even if some of its budget is left. */
+  readonly endsAtMs?: number;
   readonly isDeep?: boolean;
+  /** See `SearchOptions`. */
+  readonly brokenRun?: Finding | null;
   /**
    * The transitions to favour, or none for the rare ones. Only with 'edit' does the search use what git
    * knows. Otherwise that serves only to describe a finding.
@@ -50,6 +54,8 @@ export interface SearchTask extends SearchPlan {
 export interface ReportedFinding {
   readonly severity: Severity;
   readonly violation: Violation;
+  /** Null if the run is not one of a Raft cluster. */
+  readonly run: Finding | null;
   readonly eventCount: number;
   /** The members and clocks at the start. Empty without a trace. */
   readonly cluster: readonly string[];
@@ -112,12 +118,13 @@ const withoutEdit = ({ oldReplay }: SearchTask, finding: Finding | ModelFinding)
     .catch(() => ({ failsWithoutEdit: false }));
 
 async function runTask(task: SearchTask): Promise<void> {
-  const { seed, isDeep = false, near, paths, charts, affectedBranches, folder } = task;
+  const { seed, isDeep = false, brokenRun = null, near, paths, charts, affectedBranches, folder } = task;
   const context = { core: generatedCore, effects: new RunEffects() };
   const oldCore: ServerCore | null = await load(task.oldCore);
   const summaryOf = (finding: Finding | ModelFinding, branches: ModelFinding['branches']) => ({
     severity: severityOf(finding),
     violation: finding.violation,
+    run: finding.kind === 'cluster' ? finding : null,
     eventCount: branches.length,
     fatal: (branches.at(-1) ?? []).flatMap((number) => searchedBranches[number] ?? []),
     affected: takenIn(branches).filter(({ branch }) => affectedBranches.includes(branch.number)),
@@ -154,8 +161,9 @@ async function runTask(task: SearchTask): Promise<void> {
     ...(near === 'edit' && { oldCore, editsMessages: task.editsMessages }),
     // A deep search is about the whole tree, and the latest edit may not be the faulty one.
     ...(near === 'edit' && !isDeep && { charts }),
-    mayContinue: within(task.phases),
+    mayContinue: within(task),
     isDeep,
+    brokenRun,
   });
   report({
     kind: 'result',
@@ -173,14 +181,14 @@ async function runTask(task: SearchTask): Promise<void> {
 }
 
 /** Also reports the progress. */
-function within(budget: number): (phases: number) => boolean {
+function within({ phases: budget, endsAtMs = Infinity }: SearchPlan): (phases: number) => boolean {
   let reported = 0;
   return (phases) => {
     if (phases >= reported + PHASES_PER_REPORT) {
       reported = phases;
       report({ kind: 'progress', phases });
     }
-    return phases < budget;
+    return phases < budget && Date.now() < endsAtMs;
   };
 }
 

@@ -403,7 +403,8 @@ class Search {
     const random = this.#random;
     for (const end = this.#phases + LEAD_PHASES; this.#phases < end && this.#mayContinue(); ) {
       const lead = (random.chance(0.05) ? null : leads.draw(random.pick(LEAD_SIZES))) ?? this.#newLead();
-      const eventMix = random.chance(0.5) ? lead.eventMix : drawDeepMix(random, this.#editedTypes);
+      const drawn = random.chance(0.5) ? lead.eventMix : drawDeepMix(random, this.#editedTypes);
+      const eventMix = { ...drawn, coups: random.pick([0, 0.4]) };
       const start = random.chance(0.25) ? this.#varied({ ...lead, eventMix }, leads) : { ...lead, eventMix };
       const run = this.#branchOff(start, leads);
       const round = { settings: run.settings, eventMix };

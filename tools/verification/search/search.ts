@@ -141,6 +141,11 @@ class Search {
   readonly #approaches: PrefixPool;
   /** Null until a lemma breaks, or a deep search gives up waiting for that. */
   #leads: LeadPool | null = null;
+  /**
+   * For each broken condition and kind of cluster, the shortest run to it. In the pool of leads, their own
+   * continuations would soon displace them.
+   */
+  readonly #brokenRuns = new Map<string, Lead>();
   /** How often each coarse state class was new in an exploration. */
   readonly #classCounts = new Map<number, number>();
   readonly #findings: { [Severity in 'safety' | 'lemma' | 'liveness']?: Finding } = {};
@@ -402,7 +407,7 @@ class Search {
   #followLeads(leads: LeadPool): void {
     const random = this.#random;
     for (const end = this.#phases + LEAD_PHASES; this.#phases < end && this.#mayContinue(); ) {
-      const lead = (random.chance(0.05) ? null : leads.draw(random.pick(LEAD_SIZES))) ?? this.#newLead();
+      const lead = this.#drawLead(leads);
       const drawn = random.chance(0.5) ? lead.eventMix : drawDeepMix(random, this.#editedTypes);
       const eventMix = { ...drawn, coups: random.pick([0, 0.4]) };
       const start = random.chance(0.25) ? this.#varied({ ...lead, eventMix }, leads) : { ...lead, eventMix };
@@ -416,9 +421,13 @@ class Search {
     }
   }
 
-  /** A new cluster, because the first leads may all have settings in which the edit is safe. */
-  #newLead(): Lead {
-    const { settings, eventMix } = drawRound(this.#random, this.#editedTypes);
+  /** Some are new clusters, because the first leads may all have settings in which the edit is safe. */
+  #drawLead(leads: LeadPool): Lead {
+    const random = this.#random;
+    if (this.#brokenRuns.size > 0 && random.chance(0.2)) return random.pick([...this.#brokenRuns.values()]);
+    const known = random.chance(0.05) ? null : leads.draw(random.pick(LEAD_SIZES));
+    if (known !== null) return known;
+    const { settings, eventMix } = drawRound(random, this.#editedTypes);
     return { run: Run.start(settings, this.#context), eventMix, cause: 'nothing', age: 0 };
   }
 
@@ -453,9 +462,10 @@ class Search {
   }
 
   /** What follows an invented message is no safety violation. */
-  #follow(run: Run, { eventMix }: Round, cause: Lead['cause']): void {
-    if (!run.hasInventions)
-      this.#leads?.add({ run, eventMix: { ...eventMix, inventions: 0 }, cause, age: 0 });
+  #follow(run: Run, { eventMix }: Round, cause: Lead['cause']): Lead {
+    const lead = { run, eventMix: { ...eventMix, inventions: 0 }, cause, age: 0 };
+    if (!run.hasInventions) this.#leads?.add(lead);
+    return lead;
   }
 
   /** Returns true if the run reaches one of the features in a way that is new. */
@@ -516,11 +526,18 @@ class Search {
     // A run without invented messages shows best what the edit does.
     const isReal = severity === 'lemma' && !hasInventions(finding);
     const isFirstReal = isReal && (known === undefined || hasInventions(known));
-    const kept = isFirstReal ? this.#shortened(finding) : finding;
+    const kind = `${violation.name} ${finding.settings.size} ${finding.settings.voters}`;
+    const isNewKind = isReal && !this.#brokenRuns.has(kind);
+    const kept = isNewKind ? this.#shortened(finding) : finding;
     if (known === undefined || isFirstReal) this.#findings[severity] = kept;
     if (severity !== 'lemma') return;
     this.#leads ??= new LeadPool(this.#random);
-    if (isReal) return this.#follow(repeatActions(kept, this.#context), round, 'broken lemma');
+    if (isReal) {
+      const run = repeatActions(kept, this.#context);
+      const lead = this.#follow(run, round, 'broken lemma');
+      if (isNewKind) this.#brokenRuns.set(kind, lead);
+      return;
+    }
     // A safety violation needs a real message in the place of the invented one.
     const invention = kept.actions.findLast((action) => action.kind === 'invention');
     if (invention !== undefined) this.#editedTypes.push(messageTypeOf(invention));

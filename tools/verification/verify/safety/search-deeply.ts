@@ -36,6 +36,11 @@ interface DeepEvents {
 /** Many edits only stall the cluster, so a liveness violation leaves this many searches for a worse one. */
 const SEARCHES_AFTER_STALL = 6;
 
+function hasOnlyStalled(searches: readonly DeepSearch[]): boolean {
+  const stall = searches.findIndex(({ severity }) => severity === 'liveness');
+  return stall >= 0 && searches.length > stall + SEARCHES_AFTER_STALL;
+}
+
 /** Returns the searches that have ended. Ctrl-C ends all of them, as a safety violation does. */
 export async function searchDeeply(
   prepared: PreparedSearch,
@@ -65,12 +70,7 @@ export async function searchDeeply(
       const outcome = { violation: found?.violation.id ?? null, severity: found?.severity ?? null };
       searches.push({ seed: task.seed, phases, transitions: branches.length, ...outcome });
       if (found !== null) onFinding(found);
-      const stall = searches.findIndex(({ severity }) => severity === 'liveness');
-      if (
-        (found !== null && isFinal(found)) ||
-        (stall >= 0 && searches.length > stall + SEARCHES_AFTER_STALL)
-      )
-        stop();
+      if ((found !== null && isFinal(found)) || hasOnlyStalled(searches)) stop();
       if (Date.now() >= (plan.endsAtMs ?? Infinity)) return;
     }
   };

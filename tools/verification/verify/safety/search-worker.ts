@@ -117,42 +117,50 @@ const withoutEdit = ({ oldReplay }: SearchTask, finding: Finding | ModelFinding)
     }))
     .catch(() => ({ failsWithoutEdit: false }));
 
-async function runTask(task: SearchTask): Promise<void> {
-  const { seed, isDeep = false, brokenRun = null, near, paths, charts, affectedBranches, folder } = task;
-  const context = { core: generatedCore, effects: new RunEffects() };
-  const oldCore: ServerCore | null = await load(task.oldCore);
-  const summaryOf = (finding: Finding | ModelFinding, branches: ModelFinding['branches']) => ({
+/** Also writes the trace of the run. */
+function reportOf(
+  finding: Finding | ModelFinding,
+  task: SearchTask,
+  oldCore: ServerCore | null,
+): ReportedFinding {
+  const summaryOf = (branches: ModelFinding['branches']) => ({
     severity: severityOf(finding),
     violation: finding.violation,
-    run: finding.kind === 'cluster' ? finding : null,
     eventCount: branches.length,
     fatal: (branches.at(-1) ?? []).flatMap((number) => searchedBranches[number] ?? []),
-    affected: takenIn(branches).filter(({ branch }) => affectedBranches.includes(branch.number)),
+    affected: takenIn(branches).filter(({ branch }) => task.affectedBranches.includes(branch.number)),
   });
-  const reported = (finding: Finding | ModelFinding): ReportedFinding => {
-    if (finding.kind === 'model')
-      return {
-        ...summaryOf(finding, finding.branches),
-        cluster: [],
-        fields: [],
-        trace: null,
-        story: finding.story,
-        firstEffect: null,
-      };
-    const { lines, branches, steps, fields } = recordRun(finding, generatedCore);
-    const effect = oldCore && firstEffectOf(finding, oldCore, generatedCore);
-    const trace = `${folder}/${finding.violation.id}-${seed}.ndjson`;
-    mkdirSync(dirname(trace), { recursive: true });
-    writeFileSync(trace, lines.map((line) => `${line}\n`).join(''));
+  if (finding.kind === 'model')
     return {
-      ...summaryOf(finding, branches),
-      cluster: describeCluster(finding.settings),
-      fields,
-      trace,
-      story: finding.violation.id === LIVENESS ? explainLivenessViolation(finding, context) : [],
-      firstEffect: effect && { ...effect, step: steps[effect.step - 1] as number },
+      ...summaryOf(finding.branches),
+      run: null,
+      cluster: [],
+      fields: [],
+      trace: null,
+      story: finding.story,
+      firstEffect: null,
     };
+  const { lines, branches, steps, fields } = recordRun(finding, generatedCore);
+  const effect = oldCore && firstEffectOf(finding, oldCore, generatedCore);
+  const trace = `${task.folder}/${finding.violation.id}-${task.seed}.ndjson`;
+  mkdirSync(dirname(trace), { recursive: true });
+  writeFileSync(trace, lines.map((line) => `${line}\n`).join(''));
+  const context = { core: generatedCore, effects: new RunEffects() };
+  return {
+    ...summaryOf(branches),
+    run: finding,
+    cluster: describeCluster(finding.settings),
+    fields,
+    trace,
+    story: finding.violation.id === LIVENESS ? explainLivenessViolation(finding, context) : [],
+    firstEffect: effect && { ...effect, step: steps[effect.step - 1] as number },
   };
+}
+
+async function runTask(task: SearchTask): Promise<void> {
+  const { seed, isDeep = false, brokenRun = null, near, paths, charts, affectedBranches } = task;
+  const oldCore: ServerCore | null = await load(task.oldCore);
+  const reported = (finding: Finding | ModelFinding) => reportOf(finding, task, oldCore);
   const found = search({
     core: generatedCore,
     seed,

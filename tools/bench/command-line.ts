@@ -6,6 +6,7 @@ import { scriptCommand } from '../lib/script-command.ts';
 /** Benchmarks that run only on request, with the default of their argument N. */
 const defaultCounts = {
   blocked: 100_000,
+  'edit-loop': 3,
   etcd: 3,
   groups: 1000,
   machines: 5,
@@ -31,7 +32,7 @@ export function benchCommand(): Command {
     .option('--snapshots <MB>', 'for --blocked: three servers with this much data take snapshots under load')
     .option('--etcd', 'raftchart and an installed etcd side by side, with mutual TLS, in N rounds (3)')
     .option('--compare <version>', 'puts and reads of a built checkout or a commit; also with --etcd')
-    .option('--rows <names>', 'what --etcd and --compare measure, such as txn:64,list,starved:20')
+    .option('--rows <names>', 'what --etcd, --compare and --edit-loop measure, such as txn:64,list')
     .addOption(
       new Option(
         '--load-client <name>',
@@ -41,7 +42,11 @@ export function benchCommand(): Command {
     .option('--groups', 'N groups (1000) in three processes: idle, busy, after a kill and after a restart')
     .option('--redis <folder>', 'for --machines: a folder in which ioredis is installed')
     .option('--machines', 'typed commands from a client, also beside Redis, in N rounds (5)')
-    .option('--against <commit>', 'for --machines: also measure this commit, in turns')
+    .option(
+      '--edit-loop',
+      'generate, watch, test:model and verify after an edit of the spec, in N rounds (3)',
+    )
+    .option('--against <commit>', 'for --machines and --edit-loop: also measure this commit, in turns')
     .option('--on-disk', 'a state machine on SQLite with N MB (2000): rows, restarts, joins and pauses')
     .option('--link-mbit <N>', 'for --on-disk: the rate of the link to the third member, in Mbit/s')
     .option('--clients <counts>', 'numbers of clients for puts and reads without --rows', '1,64,256,1000')
@@ -61,8 +66,8 @@ export function readCommandLine(words: readonly string[], command = benchCommand
     throw new Error(
       `"${count}" belongs to no flag. Add one of --${Object.keys(defaultCounts).join(', --')}.`,
     );
-  if (flags.against !== undefined && name !== 'machines')
-    throw new Error('--against belongs to --machines. Add that flag, or use --compare.');
+  if (flags.against !== undefined && name !== 'machines' && name !== 'edit-loop')
+    throw new Error('--against belongs to --machines and --edit-loop. Add one of them, or use --compare.');
   if (flags.snapshots !== undefined && name !== 'blocked')
     throw new Error('--snapshots belongs to --blocked. Add that flag.');
   if (flags.linkMbit !== undefined && name !== 'on-disk')

@@ -7,6 +7,7 @@ import { benchCluster } from './cluster-bench.ts';
 import { type BenchSettings, benchCommand, readCommandLine, type SingleBenchmark } from './command-line.ts';
 import { type Report, reportComparison } from './comparison-reports.ts';
 import { benchCore } from './core-bench.ts';
+import { reportEditLoop } from './edit-loop-bench.ts';
 import { benchGroups, linesOfGroups } from './groups-bench.ts';
 import type { LoadFigures } from './load.ts';
 import { blockedMs, type LongestBlock } from './loop-monitor.ts';
@@ -57,6 +58,7 @@ const reports: Readonly<
   Record<SingleBenchmark, (count: number, settings: BenchSettings) => Promise<Report>>
 > = {
   blocked: reportBlocked,
+  'edit-loop': reportEditLoop,
   etcd: reportComparison,
   compare: reportComparison,
   groups: reportGroups,

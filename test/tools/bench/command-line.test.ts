@@ -9,6 +9,7 @@ test.each([
   [['--compare', '../other'], { name: 'compare', count: 5 }, false],
   [['--etcd', '4', '--compare', '../other'], { name: 'etcd', count: 4 }, false],
   [['--machines', '--against', 'HEAD~'], { name: 'machines', count: 5 }, false],
+  [['--edit-loop', '2', '--against', 'HEAD~'], { name: 'edit-loop', count: 2 }, false],
   [['--json'], null, true],
 ])('%j is accepted in any order', (words, single, isJson) => {
   expect(readCommandLine(words)).toMatchObject({ single, isJson });

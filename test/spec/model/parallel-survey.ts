@@ -11,8 +11,13 @@ import type { SurveyedGraph } from '../../../tools/paths/survey.ts';
 const MAX_PROCESSES = 4;
 const PROGRAM = '.cache/model/survey-process.mjs';
 
-/** All cores are busy, so threads for garbage collection would only get in the way. */
-const V8_OPTIONS = ['--min-semi-space-size=32', '--max-semi-space-size=64', '--single-threaded-gc'];
+const V8_OPTIONS = [
+  '--min-semi-space-size=16',
+  // All cores are busy, so threads for garbage collection would only get in the way.
+  '--single-threaded-gc',
+  // The first states of a graph are all kept. V8 would then allocate all later ones as long-lived, too.
+  '--no-allocation-site-pretenuring',
+];
 
 /** `print` gets a line for each graph. */
 export async function surveyInParallel(print: (line: string) => unknown): Promise<readonly SurveyedGraph[]> {
@@ -21,7 +26,6 @@ export async function surveyInParallel(print: (line: string) => unknown): Promis
     entryPoints: ['test/spec/model/survey-process.ts'],
     outfile: PROGRAM,
     bundle: true,
-    packages: 'external',
     platform: 'node',
     format: 'esm',
   });

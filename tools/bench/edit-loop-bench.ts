@@ -1,7 +1,7 @@
 /** The wall time of the commands that follow an edit of the spec, beside an earlier commit. */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../build/repository.ts';
 import { Subprocess } from '../lib/subprocess.ts';
@@ -14,7 +14,7 @@ import { temporaryFolder } from './with-servers.ts';
 const ROWS = ['generate', 'watch', 'test:model', 'verify'];
 const CHART = 'spec/machines/candidates.ts';
 const GUARD = "and(['termIsCurrent', 'voteIsFree', 'logIsUpToDate'])";
-/** Each order of these conditions has the same meaning, but other generated code and other diagrams. */
+/** Each order of these conditions has the same meaning, but other generated code and another diagram. */
 const EDITED_GUARDS = [
   "and(['termIsCurrent', 'logIsUpToDate', 'voteIsFree'])",
   "and(['logIsUpToDate', 'termIsCurrent', 'voteIsFree'])",
@@ -100,6 +100,8 @@ class Clone {
   async #timeEdit(finish: () => Promise<unknown>): Promise<number> {
     this.#editCount += 1;
     const guard = EDITED_GUARDS[this.#editCount % EDITED_GUARDS.length] ?? GUARD;
+    // Most edits change the size of a box or a label. This one does not, and would get the stored layout.
+    rmSync(join(this.#folder, '.cache/layouts/server.svg.txt'), { force: true });
     writeFileSync(join(this.#folder, CHART), this.#chart.replace(GUARD, guard));
     const beganMs = performance.now();
     await finish();

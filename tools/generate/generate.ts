@@ -33,8 +33,11 @@ import { Refusals } from './refusal.ts';
 import { SpecSource } from './spec-source.ts';
 import { generatedProblems, type TypeProblem } from './type-check.ts';
 
+/** A promise is neither formatted nor type-checked. Use one for a diagram, which is then drawn meanwhile. */
+type Emitted = GeneratedFile | Promise<GeneratedFile>;
+
 /** Generates further files from the specification. */
-export type Emitter = (source: SpecSource, charts: readonly Chart[]) => Promise<readonly GeneratedFile[]>;
+export type Emitter = (source: SpecSource, charts: readonly Chart[]) => Promise<readonly Emitted[]>;
 
 /** The generated code does not compile, because of the generator or of a type in the specification. */
 export class GeneratedCodeIsWrong extends Error {
@@ -56,10 +59,14 @@ export async function generate(
   areTyped: (files: readonly GeneratedFile[]) => boolean = () => false,
   Source = SpecSource,
 ): Promise<readonly GeneratedFile[]> {
-  const files = format(await translate(new Source(root), emitters));
-  const problems = areTyped(files) ? [] : await generatedProblems(root, files);
+  const emitted = await emitAll(new Source(root), emitters);
+  const code = format(emitted.flatMap((file) => (file instanceof Promise ? [] : file)));
+  const [problems, diagrams] = await Promise.all([
+    areTyped(code) ? [] : generatedProblems(root, code),
+    Promise.all(emitted.filter((file) => file instanceof Promise)),
+  ]);
   if (problems.length > 0) throw new GeneratedCodeIsWrong(problems);
-  return [...files].sort((one, other) => (one.path < other.path ? -1 : 1));
+  return [...code, ...diagrams].sort((one, other) => (one.path < other.path ? -1 : 1));
 }
 
 /**
@@ -70,6 +77,10 @@ export async function translate(
   source: SpecSource,
   emitters: readonly Emitter[] = [],
 ): Promise<readonly GeneratedFile[]> {
+  return Promise.all(await emitAll(source, emitters));
+}
+
+async function emitAll(source: SpecSource, emitters: readonly Emitter[]): Promise<readonly Emitted[]> {
   const charts = await readCharts(source);
   const others = await Promise.all(emitters.map((emit) => emit(source, charts)));
   return [

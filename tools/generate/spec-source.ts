@@ -74,7 +74,7 @@ export interface ChartSource {
 /** A snapshot of the specification's syntax and types. Later edits are not picked up. */
 export class SpecSource implements ChartSource {
   readonly root: string;
-  /** All files of spec/ except the machines, sorted by path. */
+  /** The files of spec/ for which `isTyped` holds, sorted by path. */
   readonly files: readonly SourceFile[];
   /** All files of spec/machines, because a chart can import from other files of its folder. */
   readonly chartFiles: readonly SourceFile[];
@@ -99,7 +99,8 @@ export class SpecSource implements ChartSource {
     this.root = root;
     this.#typedRoot = others === undefined ? root : others.#typedRoot;
     this.#typed = others === undefined ? typedProject(root) : others.#typed;
-    for (const [path, text] of edits) replaceFile(this.#typed, `${this.#typedRoot}/${path}`, text);
+    for (const [path, text] of edits)
+      if (isTyped(path)) replaceFile(this.#typed, `${this.#typedRoot}/${path}`, text);
     const same = edits.size === 0 ? others : undefined;
     this.chartFiles = chartFilesIn(root);
     this.files = same?.files ?? filesBelow(this.#typed, join(this.#typedRoot, 'spec'));
@@ -168,12 +169,14 @@ export class SpecSource implements ChartSource {
   }
 }
 
+/** True if the generator reads the types of this file. Nothing is generated from the checkers. */
+export const isTyped = (path: string) => !/^spec[\\/](machines|lemmas|proof|properties)[\\/]/.test(path);
+
 export function typedProject(root: string): Project {
   const project = new Project({ compilerOptions, skipAddingFilesFromTsConfig: true });
   shareLibrary(project);
-  const machines = join(root, 'spec/machines/');
   for (const path of sourceFilesIn(join(root, 'spec')))
-    if (!path.startsWith(machines)) project.addSourceFileAtPath(path);
+    if (isTyped(relative(root, path))) project.addSourceFileAtPath(path);
   return project;
 }
 

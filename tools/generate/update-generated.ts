@@ -1,6 +1,7 @@
 /** One run of the generator: updates generated/, or reports how it differs from spec/. */
 
 import { join } from 'node:path';
+import { StatusLine } from '../lib/terminal/status-line.ts';
 import type { ExplainOptions } from './diagnostics/diagnose.ts';
 import type { Emitter } from './generate.ts';
 import type { GeneratedFile } from './printer.ts';
@@ -26,13 +27,16 @@ export interface Run extends Pick<ExplainOptions, 'Source'> {
  */
 export async function run(options: Run): Promise<0 | 1> {
   const { root, isCheck, print, cache } = options;
+  const status = new StatusLine();
   const began = performance.now();
   try {
     const folder = join(root, 'generated');
     const cached = cache?.find() ?? null;
     // `--check` fails on warnings, with a message that is not in the cache.
     const isUsable = cached !== null && !(isCheck && cached.unfinished !== '');
-    const { files, unfinished } = isUsable ? cached : await generateAndSave(options);
+    const { files, unfinished } = isUsable
+      ? cached
+      : await generateAndSave(options, status).finally(() => status.clear());
     const lines = differenceLines(isCheck ? differences(folder, files) : writeFiles(folder, files), isCheck);
     for (const line of lines) print(line);
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
@@ -47,25 +51,34 @@ export async function run(options: Run): Promise<0 | 1> {
   return 1;
 }
 
-async function generateAndSave({ root, isCheck, emitters, cache, Source }: Run): Promise<CachedRun> {
+async function generateAndSave(options: Run, status: StatusLine): Promise<CachedRun> {
+  const { root, isCheck, emitters, cache, Source } = options;
+  status.show('type-checking spec/');
   // Loading these modules takes longer than a whole cached run.
-  const { generateOrExplain } = await import('./diagnostics/diagnose.ts');
+  const { generatedProblems, specProblems } = await import('./type-check.ts');
+  // The compiler runs on another core while the generator is loaded.
+  const [problems, { generateOrExplain }] = await Promise.all([
+    specProblems(root),
+    import('./diagnostics/diagnose.ts'),
+  ]);
   const { ChartRefused, textOf } = await import('./refusal.ts');
-  const { generatedProblems } = await import('./type-check.ts');
+  status.show('checking the charts, and generating the code');
   // With --check, skip the type check if generated/ is up to date, because the repository's own type check
   // covers that folder.
   let isTypeCheckSkipped = false;
-  const areTyped = (made: readonly GeneratedFile[]) => {
-    isTypeCheckSkipped = isCheck && isSame(differences(join(root, 'generated'), made));
+  const areTyped = (code: readonly GeneratedFile[]) => {
+    status.show('type-checking the code, and drawing the diagrams');
+    const isCode = (path: string) => path.endsWith('.ts');
+    isTypeCheckSkipped = isCheck && isSame(differences(join(root, 'generated'), code, isCode));
     return isTypeCheckSkipped;
   };
-  const { files, unfinished } = await generateOrExplain({ root, emitters, areTyped, Source });
+  const { files, unfinished } = await generateOrExplain({ root, emitters, areTyped, Source, problems });
   if (isCheck && unfinished.length > 0) throw new ChartRefused(unfinished);
   const result = { files, unfinished: unfinished.length > 0 ? textOf(unfinished) : '' };
   if (cache === undefined) return result;
   // Runs without --check also use the cached result, and they refuse files with type errors. So the files
   // must be type-checked before they are cached.
-  const problems = isTypeCheckSkipped ? await generatedProblems(root, files).catch(() => null) : [];
-  if (problems?.length === 0) cache.save(result);
+  const inFiles = isTypeCheckSkipped ? await generatedProblems(root, files).catch(() => null) : [];
+  if (inFiles?.length === 0) cache.save(result);
   return result;
 }

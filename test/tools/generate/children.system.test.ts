@@ -101,7 +101,7 @@ it.each(faults)('sees it when generated code $title', async ({ path, text, fault
 });
 
 it('draws a picture and writes a table of each machine, the parent before its children', async () => {
-  const files = await generate(fixture.root, [(_source, charts) => emitCharts(charts)]);
+  const files = await generate(fixture.root, [async ({ root }, charts) => emitCharts(root, charts)]);
 
   const paths = files.map(({ path }) => path);
   expect(paths).toEqual(expect.arrayContaining(['line.svg', 'switchboard.svg', 'line/commands.ts']));

@@ -39,7 +39,9 @@ it('a chart whose root has only transitions with a target is drawn', async () =>
     on: { Opened: { target: '.open' }, Closed: ignore('It stays open.') }`;
   fixture.write(tinySpec(chart));
 
-  const files = await translate(new SpecSource(fixture.root), [(_source, read) => emitCharts(read)]);
+  const files = await translate(new SpecSource(fixture.root), [
+    async ({ root }, read) => emitCharts(root, read),
+  ]);
 
   expect(files.find(({ path }) => path === 'gate.svg')?.text).toContain('in every state');
 });

@@ -89,7 +89,7 @@ const compactInside = {
 };
 
 /** Deterministic: the same drawing gives the same numbers on every machine. */
-export async function layOut(drawing: Drawing, isCompact = false): Promise<LaidOutChart> {
+export async function layOut(drawing: Drawing, isCompact = false, placeGraph = place): Promise<LaidOutChart> {
   const inside = isCompact ? compactInside : {};
   const dots = dotsOf(drawing);
   const arrows = drawing.arrows.map((arrow, index) => ({
@@ -115,8 +115,7 @@ export async function layOut(drawing: Drawing, isCompact = false): Promise<LaidO
       })),
     ],
   };
-  engine ??= newElk();
-  const graph: ElkNode = await (await engine).layout(unplaced);
+  const graph = await placeGraph(unplaced);
   const nodes = new Map(withDescendants(graph).map((placed) => [placed.id, placed]));
   const edges = new Map((graph.edges ?? []).map((edge) => [edge.id, edge]));
   return {
@@ -250,6 +249,12 @@ function pointsOf(edge: ElkExtendedEdge | undefined): readonly Point[] {
 
 /** Shared by all charts, because creating an engine takes as long as a layout. */
 let engine: Promise<ELK> | null = null;
+
+/** Gives each node and edge its coordinates. */
+export async function place(unplaced: ElkNode): Promise<ElkNode> {
+  engine ??= newElk();
+  return (await engine).layout(unplaced);
+}
 
 /** Loaded on demand, because it is large. The types of this CommonJS module have no default export. */
 async function newElk(): Promise<ELK> {

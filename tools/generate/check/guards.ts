@@ -28,10 +28,7 @@ export function checkGuards(source: SpecSource, chart: Chart, refusals: Refusals
 
 /** Refuses a module-level `let`, and a change inside a module-level constant. */
 export function checkModuleState(source: SpecSource, refusals: Refusals): void {
-  // No server runs the checkers.
-  const files = source.files.filter(
-    (file) => !/^spec\/(proof|lemmas|properties)\//.test(source.pathOf(file)),
-  );
+  const { files } = source;
   const variables = files.flatMap((file) => file.getVariableStatements());
   const names = variables
     .flatMap((one) => one.getDeclarations())

@@ -50,11 +50,12 @@ function unusedRules(
   sources: Sources,
   files: readonly GeneratedFile[],
 ): readonly Refusal[] {
-  const all = [...sources.values(), ...files.map(({ text }) => text)].join('\n');
+  const all = [...sources.values()].join('\n');
   const counts = new Map<string, number>();
   for (const word of all.match(/\w+/g) ?? []) counts.set(word, (counts.get(word) ?? 0) + 1);
   return rules
     .filter(({ name }) => counts.get(name) === 1)
+    .filter(({ name }) => !files.some(({ text }) => new RegExp(`\\b${name}\\b`).test(text)))
     .map(({ name, location }) => ({
       location,
       problem: `The rule '${name}' is not used.`,

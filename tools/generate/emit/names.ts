@@ -1,11 +1,15 @@
 /** The names in generated code, shared by all emitters. */
 
+import { memoized } from '../../lib/cache.ts';
 import { type BranchList, type Chart, type ChartState, lineage, type Trigger } from '../chart.ts';
 import type { Importable } from '../printer.ts';
 
-export type Names = ReturnType<typeof namesOf>;
+export type Names = ReturnType<typeof createNames>;
 
-export function namesOf(chart: Chart) {
+/** Call it only after the chart has been linked to its parent and children. */
+export const namesOf = memoized(createNames);
+
+function createNames(chart: Chart) {
   const folder = kebab(chart.name);
   const type = pascal(chart.name);
   const file = (name: string) => `generated/${folder}/${name}.ts`;

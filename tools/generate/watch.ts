@@ -23,7 +23,7 @@ function foldersIn(folder: string): readonly string[] {
 }
 
 /** Runs immediately and after each change. A change during a run causes one more run. */
-export function watchSpec(folder: string, run: () => Promise<void>): Watch {
+export function watchSpec(folder: string, run: () => Promise<unknown>): Watch {
   let isRunning = false;
   let hasChanged = false;
   let debounce: NodeJS.Timeout | undefined;
@@ -56,8 +56,8 @@ export function watchSpec(folder: string, run: () => Promise<void>): Watch {
 }
 
 /**
- * `--watch`: runs Node.js with `program` and the flags that are set, now and after each change in the spec/
- * of `root`. Each run needs a new process, because Node.js never reloads an imported module.
+ * The kit's `--watch`: runs Node.js with `program` and the flags that are set, now and after each change in
+ * the spec/ of `root`. Each run needs a new process, because Node.js never reloads an imported module.
  */
 export function generateOnChange(
   root: string,

@@ -19,7 +19,6 @@ const EDITED_GUARDS = [
   "and(['termIsCurrent', 'logIsUpToDate', 'voteIsFree'])",
   "and(['logIsUpToDate', 'termIsCurrent', 'voteIsFree'])",
   "and(['logIsUpToDate', 'voteIsFree', 'termIsCurrent'])",
-  "and(['voteIsFree', 'logIsUpToDate', 'termIsCurrent'])",
   "and(['voteIsFree', 'termIsCurrent', 'logIsUpToDate'])",
 ];
 
@@ -36,22 +35,14 @@ export async function reportEditLoop(rounds: number, { against, rows }: BenchSet
     const [ownSeconds = [], otherSeconds = []] = await inTurns(row, rounds, clones, measure);
     await Promise.all(clones.map((clone) => clone.stop()));
     const ratios = otherSeconds.map((seconds, round) => (ownSeconds[round] ?? Number.NaN) / seconds);
-    const other = against && { againstSeconds: median(otherSeconds), ratio: median(ratios) };
-    figures.push({ row, seconds: median(ownSeconds), ...other });
+    const [seconds, againstSeconds] = [median(ownSeconds), median(otherSeconds)];
+    figures.push({ row, seconds, againstSeconds, ratio: median(ratios) });
   }
-  const lineOf = (title: string, cells: readonly string[]) =>
-    title.padEnd(12) + cells.map((cell) => cell.padStart(16)).join('');
-  const lines = figures.map(({ row, ...numbers }) =>
-    lineOf(
-      row,
-      Object.values(numbers).map((number) => number.toFixed(2)),
-    ),
-  );
-  const head = lineOf('', ['this checkout', ...(against ? [against, 'ratio'] : [])]);
-  return {
-    figures,
-    lines: [`Seconds of wall time after an edit, medians of ${rounds} rounds.`, head, ...lines],
-  };
+  const lines = figures.map(({ row, seconds, againstSeconds, ratio }) => {
+    const other = against ? `   ${against}: ${againstSeconds.toFixed(2)} s   ratio ${ratio.toFixed(2)}` : '';
+    return `${row.padEnd(12)}${seconds.toFixed(2).padStart(7)} s${other}`;
+  });
+  return { figures, lines: [`Wall time after an edit of the spec, medians of ${rounds} rounds.`, ...lines] };
 }
 
 const git = (cwd: string, ...words: string[]) => execFileSync('git', words, { cwd, encoding: 'utf8' }).trim();

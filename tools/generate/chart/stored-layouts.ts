@@ -1,4 +1,4 @@
-/** Stores the last layout of each diagram in .cache/, because ELK is slow, and an edit changes few diagrams. */
+/** Stores the last layout of each diagram in .cache/: ELK is slow, and an edit changes few diagrams. */
 
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { type Shard, shareOf } from '../../../lib/shard.ts';
 import { isFinal, type Severity } from '../../search/finding.ts';
-import { type PreparedSearch, SearchProcess } from './search-safety.ts';
+import { type PreparedSearch, type Result, SearchProcess } from './search-safety.ts';
 import type { ReportedFinding, SearchPlan } from './search-worker.ts';
 
 export interface DeepOptions extends Pick<SearchPlan, 'brokenRun' | 'endsAtMs'> {
@@ -35,6 +35,14 @@ interface DeepEvents {
 
 /** Many edits only stall the cluster, so a liveness violation leaves this many searches for a worse one. */
 const SEARCHES_AFTER_STALL = 6;
+
+const summaryOf = (seed: number, { phases, branches, counterexample }: Result): DeepSearch => ({
+  seed,
+  phases,
+  transitions: branches.length,
+  violation: counterexample?.violation.id ?? null,
+  severity: counterexample?.severity ?? null,
+});
 
 function hasOnlyStalled(searches: readonly DeepSearch[]): boolean {
   const stall = searches.findIndex(({ severity }) => severity === 'liveness');
@@ -65,10 +73,9 @@ export async function searchDeeply(
       const task = { ...plan, seed: index + 1, isDeep: true, near: 'edit' } as const;
       const result = await child.run(task, (phases) => count(index, phases));
       if (result === null) return;
-      const { phases, branches, counterexample: found } = result;
-      count(index, phases);
-      const outcome = { violation: found?.violation.id ?? null, severity: found?.severity ?? null };
-      searches.push({ seed: task.seed, phases, transitions: branches.length, ...outcome });
+      const found = result.counterexample;
+      count(index, result.phases);
+      searches.push(summaryOf(task.seed, result));
       if (found !== null) onFinding(found);
       if ((found !== null && isFinal(found)) || hasOnlyStalled(searches)) stop();
       if (Date.now() >= (plan.endsAtMs ?? Infinity)) return;

@@ -32,7 +32,10 @@ export function benchCommand(): Command {
     .option('--snapshots <MB>', 'for --blocked: three servers with this much data take snapshots under load')
     .option('--etcd', 'raftchart and an installed etcd side by side, with mutual TLS, in N rounds (3)')
     .option('--compare <version>', 'puts and reads of a built checkout or a commit; also with --etcd')
-    .option('--rows <names>', 'what --etcd, --compare and --edit-loop measure, such as txn:64,list')
+    .option(
+      '--rows <names>',
+      'what --etcd, --compare, --machines and --edit-loop measure, such as txn:64,list',
+    )
     .addOption(
       new Option(
         '--load-client <name>',

@@ -15,6 +15,7 @@ const MEMBER = 'tools/bench/machines-member.ts';
 
 export async function reportMachines(rounds: number, settings: BenchSettings): Promise<Report> {
   const { isQuick, against, redis } = settings;
+  const workloads = chosen(workloadsOf(isQuick ? 0.1 : 1), settings.rows);
   const bundles = temporaryFolder();
   const own = await buildWithLibrary(null, join(bundles, 'own'), MEMBER);
   const other = against && (await buildWithLibrary(against, join(bundles, 'other'), MEMBER));
@@ -25,7 +26,7 @@ export async function reportMachines(rounds: number, settings: BenchSettings): P
   ];
   const figures = await withServers(create, async (systems) => {
     const rows = [];
-    for (const [workload, load, count] of workloadsOf(isQuick ? 0.1 : 1))
+    for (const [workload, load, count] of workloads)
       rows.push(...(await compare(workload, load, systems.slice(0, count(Boolean(other))), rounds)));
     return rows;
   });
@@ -38,8 +39,18 @@ export async function reportMachines(rounds: number, settings: BenchSettings): P
   return { figures, lines: [legend, head, ...lines] };
 }
 
-/** Each workload says how many of the systems run it. */
-function workloadsOf(scale: number): [string, CallLoad, (hasOther: boolean) => number][] {
+/** The last item says how many of the systems run it. */
+type Workload = [title: string, load: CallLoad, count: (hasOther: boolean) => number];
+
+/** The workloads whose title contains one of the names. */
+function chosen(all: readonly Workload[], names: readonly string[] | null): readonly Workload[] {
+  const titles = all.map(([title]) => title);
+  const unknown = names?.find((name) => !titles.some((title) => title.includes(name)));
+  if (unknown !== undefined) throw new Error(`No row contains "${unknown}". They are: ${titles.join('; ')}.`);
+  return all.filter(([title]) => names?.some((name) => title.includes(name)) ?? true);
+}
+
+function workloadsOf(scale: number): Workload[] {
   const counter = { name: 'advance', calls: 30_000 * scale, callers: 64, keys: 1, iterations: 0 } as const;
   const large = { ...counter, calls: 1000 * scale, callers: 16, keys: 16 };
   const calls = 200_000 * scale;

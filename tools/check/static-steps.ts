@@ -23,17 +23,8 @@ export interface Step {
  */
 const checkers = Math.min(4, Math.ceil(availableParallelism() / 2));
 
-/** They save the generator a fifth of its time. */
-const GENERATOR_V8_OPTIONS = ['--min-semi-space-size=32', '--max-inlined-bytecode-size-cumulative=200'];
-
-/** Runs the generator with `node --import tsx`, because the `tsx` command would start a second process. */
-export const generator = [
-  process.execPath,
-  ...GENERATOR_V8_OPTIONS,
-  '--import',
-  'tsx',
-  'tools/generate/main.ts',
-] as const;
+/** Runs the generator. The `tsx` command would start a second process, and scan the compiler's source. */
+export const generator = [process.execPath, '--import', 'tsx/esm', 'tools/generate/main.ts'] as const;
 
 export const types: Step = {
   name: 'types',

@@ -25,7 +25,10 @@ export class StatusLine {
 
   /** Call this before writing other output. */
   clear(): void {
-    if (this.#isShown) this.#stream.write(ERASE);
+    if (!this.#isShown) return;
+    this.#stream.write(ERASE);
+    // The line is empty now, so the next text need not wait.
+    this.#nextMs = 0;
     this.#isShown = false;
   }
 }

@@ -1,4 +1,4 @@
-/** The deep search finds one bug. The long tier has those that need several searches. */
+/** The deep search finds two bugs. The long tier has those that need several searches. */
 
 import { afterAll, expect, it } from 'vitest';
 import { generatedCore } from '../../../../runtime/raft/server-core.ts';
@@ -58,4 +58,26 @@ it('finds a read that misses an entry which only a follower has applied (thesis 
   const { finding } = searchEdit({ seed: 1, isDeep: true, mayContinue: (phases) => phases < PHASES });
 
   expect(finding?.violation.id).toBe('I15');
+});
+
+it('goes on from the run that has broken a lemma, to two leases after a late TimeoutNow', async () => {
+  const searchEdit = await planter.plant(
+    plantedBug({
+      id: 'lease-returns',
+      name: 'a lease returns after a failed transfer',
+      why: 'The target may still get TimeoutNow.',
+      path: 'spec/rules/transfer.ts',
+      from: '  if (transfer.token !== null) effects',
+      to: '  state.leaseIsRevoked = false;\n  if (transfer.token !== null) effects',
+    }),
+  );
+  const { finding: first } = searchEdit({ seed: 1, mayContinue: (phases) => phases < 13_000 }, false);
+  const brokenRun = first?.kind === 'cluster' ? first : null;
+
+  const found = [1, 2, 3].map((seed) =>
+    searchEdit({ seed, isDeep: true, brokenRun, mayContinue: (phases) => phases < 10_000 }),
+  );
+
+  expect(brokenRun?.severity).toBe('lemma');
+  expect(found).toMatchObject(Array(3).fill({ finding: { severity: 'safety' } }));
 });

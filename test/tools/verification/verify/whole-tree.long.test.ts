@@ -52,3 +52,14 @@ it(
   },
   HANG_MS,
 );
+
+it('a broken lemma is printed first, and then the run with the harm, which is the verdict', async () => {
+  const root = newCopy();
+  const respond = '  if (transfer.token !== null) effects';
+  edit(join(root, 'spec/rules/transfer.ts'), respond, `  state.leaseIsRevoked = false;\n${respond}`);
+
+  const result = await verify(root);
+
+  expect(result.text).toMatch(/^NOT SHOWN TO BE SAFE.*^Searching on for the harm.*^SAFETY VIOLATION/ms);
+  expect(result).toMatchObject({ code: 1, verdict: 'unsafe' });
+});

@@ -241,7 +241,8 @@ export function describeSafety({ phases, branches }: Pick<Safety, 'phases' | 'br
   return (
     `SEARCHED: ${counted(phases)} random phases of clusters with 2 to 5 servers, and runs of locks, migrations and admission.\n` +
     `  They took ${branches.size} of ${searchedBranches.length} transitions, and broke neither the model nor a lemma. ` +
-    'A random search can miss bugs.'
+    'A random search can miss bugs.\n' +
+    '  Clusters that begin with a restored backup are checked without the model and the lemmas on the history.'
   );
 }
 

@@ -54,8 +54,8 @@ export interface SearchTask extends SearchPlan {
 export interface ReportedFinding {
   readonly severity: Severity;
   readonly violation: Violation;
-  /** Null if the run is not one of a Raft cluster. */
-  readonly run: Finding | null;
+  /** Only if the run is one of a Raft cluster. */
+  readonly run?: Finding;
   readonly eventCount: number;
   /** The members and clocks at the start. Empty without a trace. */
   readonly cluster: readonly string[];
@@ -133,7 +133,6 @@ function reportOf(
   if (finding.kind === 'model')
     return {
       ...summaryOf(finding.branches),
-      run: null,
       cluster: [],
       fields: [],
       trace: null,

@@ -10,6 +10,7 @@ import { listActions } from './actions.ts';
 import { CheckedRuns } from './checked-runs.ts';
 import { Run, type RunContext } from './cluster-run.ts';
 import { clusterVersions } from './cluster-versions.ts';
+import { takeEndgame } from './endgames.ts';
 import { FeatureCounts } from './feature-counts.ts';
 import {
   checkFailures,
@@ -108,6 +109,8 @@ const RARE_COUNT = 100;
 const CHECKED_AFTER_LEMMA = 5;
 /** Once there are leads, a round also continues them for this many phases. */
 const LEAD_PHASES = 4000;
+/** The share of those phases that are endgames. */
+const ENDGAME_SHARE = 0.25;
 /** Two servers are too few for most violations, and five are rarely needed. */
 const LEAD_SIZES = [2, 3, 3, 3, 4, 4, 4, 5];
 /** A replay takes about as long as this many phases. */
@@ -408,8 +411,7 @@ class Search {
     const random = this.#random;
     for (const end = this.#phases + LEAD_PHASES; this.#phases < end && this.#mayContinue(); ) {
       const lead = this.#drawLead(leads);
-      const drawn = random.chance(0.5) ? lead.eventMix : drawDeepMix(random, this.#editedTypes);
-      const eventMix = { ...drawn, coups: random.pick([0, 0.4]) };
+      const eventMix = random.chance(0.5) ? lead.eventMix : drawDeepMix(random, this.#editedTypes);
       const start = random.chance(0.25) ? this.#varied({ ...lead, eventMix }, leads) : { ...lead, eventMix };
       const run = this.#branchOff(start, leads);
       const round = { settings: run.settings, eventMix };
@@ -424,11 +426,15 @@ class Search {
   /** Some are new clusters, because the first leads may all have settings in which the edit is safe. */
   #drawLead(leads: LeadPool): Lead {
     const random = this.#random;
-    if (this.#brokenRuns.size > 0 && random.chance(0.2)) return random.pick([...this.#brokenRuns.values()]);
-    const known = random.chance(0.05) ? null : leads.draw(random.pick(LEAD_SIZES));
+    const broken = random.chance(0.2) ? this.#drawBroken() : null;
+    const known = broken ?? (random.chance(0.05) ? null : leads.draw(random.pick(LEAD_SIZES)));
     if (known !== null) return known;
     const { settings, eventMix } = drawRound(random, this.#editedTypes);
     return { run: Run.start(settings, this.#context), eventMix, cause: 'nothing', age: 0 };
+  }
+
+  #drawBroken(): Lead | null {
+    return this.#brokenRuns.size === 0 ? null : this.#random.pick([...this.#brokenRuns.values()]);
   }
 
   /** The faulty step may not happen in the varied run, so only its state counts. */
@@ -452,7 +458,9 @@ class Search {
       const before = run;
       run = before.copy(this.#context);
       this.#forgetFeatures();
-      takePhase(run, random, eventMix);
+      if (random.chance(ENDGAME_SHARE))
+        takeEndgame(run, random, eventMix, listActions(this.#drawBroken()?.run.lastAction ?? null));
+      else takePhase(run, random, eventMix);
       if (run.safety.violation !== null) break;
       if (this.#countFeatures().length > 0 && random.chance(0.5))
         this.#compare(before, run, { settings: run.settings, eventMix });

@@ -3,8 +3,10 @@
 import { afterAll, expect, it } from 'vitest';
 import { generatedCore } from '../../../../runtime/raft/server-core.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
+import { type Action, listActions } from '../../../../tools/verification/search/actions.ts';
 import { Run } from '../../../../tools/verification/search/cluster-run.ts';
-import { checkQuiescence } from '../../../../tools/verification/search/finding.ts';
+import { takeEndgame } from '../../../../tools/verification/search/endgames.ts';
+import { checkLiveness, checkQuiescence, findingOf } from '../../../../tools/verification/search/finding.ts';
 import { takePhase } from '../../../../tools/verification/search/phases.ts';
 import { drawDeepMix, drawRound } from '../../../../tools/verification/search/rounds.ts';
 import { RunEffects } from '../../../../tools/verification/search/run-effects.ts';
@@ -80,4 +82,20 @@ it('goes on from the run that has broken a lemma, to two leases after a late Tim
 
   expect(brokenRun?.severity).toBe('lemma');
   expect(found).toMatchObject(Array(3).fill({ finding: { severity: 'safety' } }));
+});
+
+it('no endgame harms the unedited protocol, whichever run it repeats', () => {
+  const random = new SeededRandom(1);
+  const earlier: Action[][] = [[]];
+  for (let runs = 0; runs < 150; runs += 1) {
+    const run = Run.start(drawRound(random).settings, { core: generatedCore, effects: new RunEffects() });
+    const mix = drawDeepMix(random, []);
+    for (let phases = 0; phases < 5; phases += 1) {
+      takePhase(run, random, mix);
+      const actions = listActions(run.lastAction);
+      earlier.push(actions.slice(0, random.below(actions.length + 1)));
+      takeEndgame(run, random, mix, random.pick(earlier.slice(-10)));
+    }
+    expect(findingOf(run) ?? checkLiveness(run)).toBeNull();
+  }
 });

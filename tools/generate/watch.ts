@@ -1,7 +1,8 @@
 /** Runs a function after each change of the specification, never twice at the same time. */
 
 import { spawn } from 'node:child_process';
-import { type FSWatcher, readdirSync, watch } from 'node:fs';
+import { once } from 'node:events';
+import { readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
 
 /** The debounce delay: editors often write a file several times in a row. */
@@ -41,16 +42,33 @@ export function watchSpec(folder: string, run: () => Promise<unknown>): Watch {
 
   const onChange = () => {
     clearTimeout(debounce);
-    debounce = setTimeout(runUntilUnchanged, DEBOUNCE_MS);
+    debounce = setTimeout(() => {
+      renewWatchers();
+      void runUntilUnchanged();
+    }, DEBOUNCE_MS);
   };
+
   const watchers = foldersIn(folder).map((each) => watch(each, onChange));
-  const ended = new Promise<void>((resolve) => (watchers[0] as FSWatcher).once('close', resolve));
+  /** A change may have added or replaced folders. */
+  const renewWatchers = () => {
+    const { length } = watchers;
+    try {
+      for (const each of foldersIn(folder)) watchers.push(watch(each, onChange));
+      for (const old of watchers.splice(0, length)) old.close();
+    } catch (cause) {
+      // A folder was deleted meanwhile. The old watchers report that as another change.
+      if ((cause as NodeJS.ErrnoException).code !== 'ENOENT') throw cause;
+    }
+  };
+
+  const closing = new AbortController();
   void runUntilUnchanged();
   return {
-    ended,
+    ended: once(closing.signal, 'abort').then(() => undefined),
     close: () => {
       clearTimeout(debounce);
       for (const watcher of watchers) watcher.close();
+      closing.abort();
     },
   };
 }

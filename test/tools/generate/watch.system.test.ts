@@ -1,6 +1,6 @@
 /** `npm run generate -- --watch` keeps running, and must not reuse anything that a save has changed. */
 
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { repository } from '../../../tools/build/repository.ts';
@@ -47,4 +47,16 @@ it('refuses an error in a rule, and generates again when it is corrected', async
   await regenerated();
 
   expect(watch.stdout).toContain(`spec/ has one error:\n${path}`);
+});
+
+it('sees a save in a folder that was created after its start', async () => {
+  const path = join(clone.root, 'spec/rules/added/limits.ts');
+  mkdirSync(join(clone.root, 'spec/rules/added'));
+  writeFileSync(path, 'export const ADDED_LIMIT = 1;\n');
+  await regenerated();
+
+  writeFileSync(path, 'export const ADDED_LIMIT = 2;\n');
+
+  expect(isOutOfDate(clone.root)).toBe(true);
+  await regenerated();
 });

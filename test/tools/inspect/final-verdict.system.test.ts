@@ -16,6 +16,7 @@ it.each([
 it.each([
   ['searched', 'not checked'],
   ['searched', 'failed'],
+  ['uncertain', 'stuck'],
   ['uncertain', 'unsafe'],
 ])('--watch replaces the first verdict %s by %s', (first, last) => {
   expect(finalOf(first, last)).toEqual({ status: last, output: '<last>' });

@@ -24,7 +24,7 @@ export class SpecWatch {
   readonly #root: string;
   readonly #listeners = new Set<Listener>();
   readonly #generator: GeneratorProcess;
-  #watch: Watch;
+  readonly #watch: Watch;
   /** The sources of the last edit. Editors also write swap files, which must not restart the check. */
   #sources: Readonly<Record<string, string>>;
   #latest: SpecEdit | null = null;
@@ -67,7 +67,7 @@ export class SpecWatch {
 
   #startWatching(): Watch {
     return watchSpec(join(this.#root, 'spec'), async () => {
-      // `watchSpec` calls this once before it returns, when `#watch` is not assigned yet.
+      // `watchSpec` calls this once before it returns, when `#generator` is not assigned yet.
       await Promise.resolve();
       try {
         this.#checkIfEdited();
@@ -81,10 +81,6 @@ export class SpecWatch {
   #checkIfEdited(): void {
     const sources = sourcesIn(this.#root);
     if (isDeepStrictEqual(sources, this.#sources)) return;
-    // The edit may have added or replaced folders, and each folder needs its own watcher.
-    const watch = this.#startWatching();
-    this.#watch.close();
-    this.#watch = watch;
     this.#sources = sources;
 
     this.#abort.abort();
@@ -146,7 +142,8 @@ type Judged = Pick<SpecEdit, 'status' | 'output' | 'counterexample'>;
 
 /** `verify` has other seeds, and may miss what the first search has found. */
 export function finalVerdict(first: Judged, last: Judged): Judged {
-  if (!['uncertain', 'stuck'].includes(first.status) || last.status === 'unsafe') return last;
+  if (!['uncertain', 'stuck'].includes(first.status) || ['stuck', 'unsafe'].includes(last.status))
+    return last;
   return { ...first, output: `${last.output}\n\nThe finding of the first search stands:\n\n${first.output}` };
 }
 

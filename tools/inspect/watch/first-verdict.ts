@@ -12,7 +12,7 @@ const PHASES = 2000;
 const edited = findEditedBranches(repository, searchedBranches);
 const search = new SearchProcess(await prepareSearch(repository, edited, {}));
 // Deriving paths would take as long as the search.
-const result = await search.run({ seed: 0, phases: PHASES, near: 'edit' }, () => {}, new Map());
+const result = await search.run({ seed: 0, phases: PHASES, near: 'edit' }, () => {}, { paths: new Map() });
 search.kill();
 if (result === null) throw new Error('The search was interrupted.');
 

@@ -18,6 +18,9 @@ import { canWorkAlone } from './working-quorum.ts';
  */
 export type Severity = 'safety' | 'lemma' | 'liveness' | 'invariant';
 
+/** From the worst. What users would see comes before what only the proof needs. */
+export const bySeverity: readonly Severity[] = ['safety', 'liveness', 'lemma'];
+
 /** Plain data, so it can be replayed or sent to another process. */
 export interface Finding {
   readonly kind: 'cluster';

@@ -47,11 +47,10 @@ export interface SearchOptions {
   readonly seed: number;
   /** The charts to check. Default: all. */
   readonly charts?: readonly ChartName[];
-  /**
-   * Looks for a violation that users would see. Only a final finding ends it early, and a
-   * broken lemma counts for less than a liveness violation.
-   */
+  /** Looks for a violation that users would see. Only a final finding ends it early. */
   readonly isDeep?: boolean;
+  /** Gets the first liveness violation, shortened, while the search goes on. */
+  readonly onStall?: (finding: Finding) => void;
   /** Called before each phase with the number of phases so far. Without a cluster, a run counts as one. */
   readonly mayContinue: (phases: number) => boolean;
   /** The core from before the edit. The search continues from steps in which the two differ. */
@@ -72,8 +71,10 @@ export interface SearchOptions {
 }
 
 export interface SearchResult {
-  /** The most severe finding, shortened: a safety violation, a broken lemma, or a liveness violation. */
+  /** The most severe finding, shortened: a safety violation, a liveness violation, or a broken lemma. */
   readonly finding: Finding | ModelFinding | null;
+  /** A run of a cluster that breaks a lemma, even if there is a worse finding. */
+  readonly brokenRun: Finding | null;
   /** One run for each design invariant that was broken. */
   readonly brokenInvariants: readonly Finding[];
   readonly phases: number;
@@ -173,17 +174,18 @@ class Search {
   }
 
   run(): SearchResult {
-    const { charts = allCharts, isDeep, brokenRun } = this.#options;
+    const { charts = allCharts, brokenRun } = this.#options;
     if (brokenRun) this.#record(brokenRun, this.#emptyPrefix());
     const modelFinding = this.#runRounds(charts);
     const { safety, lemma, liveness } = this.#findings;
-    const finding = safety ?? (isDeep ? (liveness ?? lemma) : (lemma ?? liveness));
+    const finding = safety ?? liveness ?? lemma;
     const isQuiet = modelFinding === null && finding === undefined;
     this.#forgetFeatures();
     const inQuorums = isQuiet && charts.includes('server') ? searchQuorums(this.#random) : null;
     this.#countFeatures();
     return {
       finding: modelFinding ?? (finding === undefined ? inQuorums : this.#simplified(finding)),
+      brokenRun: lemma ?? null,
       brokenInvariants: finding
         ? []
         : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),
@@ -538,6 +540,7 @@ class Search {
     const isNewKind = isReal && !this.#brokenRuns.has(kind);
     const kept = isNewKind ? this.#shortened(finding) : finding;
     if (known === undefined || isFirstReal) this.#findings[severity] = kept;
+    if (severity === 'liveness' && known === undefined) this.#options.onStall?.(this.#simplified(finding));
     if (severity !== 'lemma') return;
     this.#leads ??= new LeadPool(this.#random);
     if (isReal) {

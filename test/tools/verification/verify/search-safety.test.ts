@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Severity } from '../../../../tools/verification/search/finding.ts';
 import {
+  merged,
   type Result,
   searchesOfTree,
   searchSafety,
@@ -27,7 +28,12 @@ class Searcher {
   }
 
   async find(severity: Severity, phases: number): Promise<void> {
-    this.#end({ phases, counterexample: { severity } } as Result);
+    this.#end({
+      phases,
+      counterexample: { severity },
+      brokenInvariants: [],
+      comparison: null,
+    } as unknown as Result);
   }
 }
 
@@ -57,11 +63,14 @@ it('the lemma after the fewest phases is reported, even if its process is the sl
   expect(await results).toMatchObject([{ phases: 2200 }]);
 });
 
-it('a safety violation is kept, however late it was found', async () => {
-  const { one, other, results } = start();
+it.each(['safety', 'liveness'] as const)(
+  'a %s violation is kept, however late it was found',
+  async (severity) => {
+    const { one, other, results } = start();
 
-  await one.find('lemma', 2200);
-  await other.find('safety', 2400);
+    await one.find('lemma', 2200);
+    await other.find(severity, 2400);
 
-  expect(await results).toMatchObject([{ phases: 2200 }, { counterexample: { severity: 'safety' } }]);
-});
+    expect(merged(await results).counterexample).toMatchObject({ severity });
+  },
+);

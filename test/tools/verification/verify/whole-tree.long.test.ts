@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -62,4 +63,15 @@ it('a broken lemma is printed first, and then the run with the harm, which is th
 
   expect(result.text).toMatch(/^NOT SHOWN TO BE SAFE.*^Searching on for the harm.*^SAFETY VIOLATION/ms);
   expect(result).toMatchObject({ code: 1, verdict: 'unsafe' });
+});
+
+it('an edit that breaks a lemma and also stalls the cluster is shown with the stall', async () => {
+  const root = newCopy();
+  const patches = ['flexible-quorums', 'witness'].map((name) => `spec/variants/${name}.patch`);
+  execFileSync('git', ['apply', ...patches], { cwd: root });
+
+  const result = await verify(root, '--search-only');
+
+  expect(result.text).toMatch(/^LIVENESS VIOLATION.*^Searching on for a worse violation/ms);
+  expect(result).toMatchObject({ code: 1, verdict: 'stuck' });
 });

@@ -54,8 +54,6 @@ export interface SearchTask extends SearchPlan {
 export interface ReportedFinding {
   readonly severity: Severity;
   readonly violation: Violation;
-  /** Only if the run is one of a Raft cluster. */
-  readonly run?: Finding;
   readonly eventCount: number;
   /** The members and clocks at the start. Empty without a trace. */
   readonly cluster: readonly string[];
@@ -86,9 +84,12 @@ export interface TakenBranch {
 
 export type WorkerReport =
   | { readonly kind: 'progress'; readonly phases: number }
+  | { readonly kind: 'stall'; readonly finding: ReportedFinding }
   | {
       readonly kind: 'result';
       readonly counterexample: ReportedFinding | null;
+      /** See `SearchResult`. */
+      readonly brokenRun: Finding | null;
       readonly brokenInvariants: readonly ReportedFinding[];
       readonly phases: number;
       readonly branches: readonly number[];
@@ -106,16 +107,22 @@ const report = (message: WorkerReport) => process.send?.(message);
 
 const load = async (path: string | null) => path && import(pathToFileURL(join(repository, path)).href);
 
+type OldReplay = typeof import('./replay-finding.ts');
+
 /** What a replay on the old spec shows. Nothing, if it throws on an event that the edit has added. */
-const withoutEdit = ({ oldReplay }: SearchTask, finding: Finding | ModelFinding) =>
-  load(oldReplay)
-    .then((old) => ({
+function withoutEdit(old: OldReplay | null, finding: Finding | ModelFinding) {
+  if (old === null) return { failsWithoutEdit: false };
+  try {
+    return {
       failsWithoutEdit: old.failsAlike(finding) === true,
       ...(finding.kind === 'model' && {
         story: storyOf(replayModel(finding).lines, old.replayModel(finding).lines),
       }),
-    }))
-    .catch(() => ({ failsWithoutEdit: false }));
+    };
+  } catch {
+    return { failsWithoutEdit: false };
+  }
+}
 
 /** Also writes the trace of the run. */
 function reportOf(
@@ -141,13 +148,12 @@ function reportOf(
     };
   const { lines, branches, steps, fields } = recordRun(finding, generatedCore);
   const effect = oldCore && firstEffectOf(finding, oldCore, generatedCore);
-  const trace = `${task.folder}/${finding.violation.id}-${task.seed}.ndjson`;
+  const trace = `${task.folder}/${finding.violation.id}-${task.isDeep ? 'deep-' : ''}${task.seed}.ndjson`;
   mkdirSync(dirname(trace), { recursive: true });
   writeFileSync(trace, lines.map((line) => `${line}\n`).join(''));
   const context = { core: generatedCore, effects: new RunEffects() };
   return {
     ...summaryOf(branches),
-    run: finding,
     cluster: describeCluster(finding.settings),
     fields,
     trace,
@@ -160,6 +166,11 @@ async function runTask(task: SearchTask): Promise<void> {
   const { seed, isDeep = false, brokenRun = null, near, paths, charts, affectedBranches } = task;
   const oldCore: ServerCore | null = await load(task.oldCore);
   const reported = (finding: Finding | ModelFinding) => reportOf(finding, task, oldCore);
+  const oldReplay: OldReplay | null = await load(task.oldReplay).catch(() => null);
+  const judged = (finding: Finding | ModelFinding) => ({
+    ...reported(finding),
+    ...withoutEdit(oldReplay, finding),
+  });
   const found = search({
     core: generatedCore,
     seed,
@@ -171,13 +182,12 @@ async function runTask(task: SearchTask): Promise<void> {
     mayContinue: within(task),
     isDeep,
     brokenRun,
+    ...(isDeep && { onStall: (finding) => report({ kind: 'stall', finding: judged(finding) }) }),
   });
   report({
     kind: 'result',
-    counterexample: found.finding && {
-      ...reported(found.finding),
-      ...(await withoutEdit(task, found.finding)),
-    },
+    counterexample: found.finding && judged(found.finding),
+    brokenRun: found.brokenRun,
     brokenInvariants: found.brokenInvariants.map(reported),
     phases: found.phases,
     branches: [...found.branches],

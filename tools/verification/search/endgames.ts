@@ -86,8 +86,8 @@ function lastActionsOfOneServer(actions: readonly Action[], count: number): read
 }
 
 /**
- * Takes an action like one of another run. Its message or event would not be valid here, so an earlier message
- * of the same type arrives, or an event of the same type is drawn.
+ * Takes an action like one of another run. Its message or event would not be valid here, so an earlier
+ * message of the same type arrives, or an event of the same type is drawn.
  */
 function repeatOn(server: number, action: ServerAction, run: Run, random: SeededRandom): void {
   if (action.kind === 'timer') return void run.take({ ...action, server });

@@ -44,6 +44,8 @@ export interface Evidence {
   readonly differences: number;
   /** The number of failing tests that are safety-critical. */
   readonly unsafeDifferences: number;
+  /** The file that lists tests as expected to fail, if there are any. */
+  readonly acceptedIn?: string;
   /** Null with `--search-only`. */
   readonly passesChecks: boolean | null;
   /** The number of steps that were compared with the core before the edit; 0 if any differed. */
@@ -71,7 +73,9 @@ export function verdictOf(evidence: Evidence): readonly [verdict: Verdict, text:
   if (differences > 0) return ['different', 'NO VIOLATION FOUND, BUT BEHAVIOUR CHANGED.'];
   if (passesChecks === null) return ['searched', 'NO VIOLATION FOUND BY THE SEARCH.'];
   if (!passesChecks) return ['untidy', 'NO VIOLATION FOUND, BUT STATIC CHECKS OR COVERAGE FAILED.'];
-  if (identicalSteps === 0) return ['unchanged', 'NO VIOLATION FOUND, and all tests and scenarios pass.'];
+  const except = evidence.acceptedIn ? `, except for those accepted in ${evidence.acceptedIn}` : '';
+  if (identicalSteps === 0)
+    return ['unchanged', `NO VIOLATION FOUND, and all tests and scenarios pass${except}.`];
   const steps = `${identicalSteps.toLocaleString('en')} steps`;
   return ['no difference', `NO DIFFERENCE FOUND: ${steps} were identical before and after the edit.`];
 }

@@ -2,7 +2,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Difference } from '../../../../tools/verification/verify/differences/difference.ts';
+import type {
+  Difference,
+  ScenarioDifference,
+} from '../../../../tools/verification/verify/differences/difference.ts';
 import {
   ALL_DIFFERENCES,
   reportDifferences,
@@ -53,6 +56,22 @@ test('tests with the same change are shown together, and scenarios with the same
     '          n1 gets from B AppendEntriesResponse',
     '    +     n1: commit 1',
     '      The same first change in 1 more scenario: second',
+  ]);
+});
+
+test('a changed expectation and a dropped input are shown, although they follow a common first change', () => {
+  const alike = scenario('second', 'A', 'commit 4') as ScenarioDifference;
+  const before = `${alike.before}\ntimeout B electionTimeout\nexpect B follower`;
+  const after = `${alike.after}\nexpect B leader`;
+
+  const report = reportDifferences(root, [scenario('first', 'n1', 'commit 1'), { ...alike, before, after }]);
+
+  expect(report.split('\n').slice(0, 5)).toEqual([
+    'Changed expectations or inputs: 1 scenario (- before, + after)',
+    '  second.scenario.txt',
+    '    - timeout B electionTimeout',
+    '    - expect B follower',
+    '    + expect B leader',
   ]);
 });
 

@@ -28,6 +28,7 @@ const unchecked = [{ name: 'a.ts: rule', lines: ['`size > 1000` was always false
 
 it.each([
   [{}, 'unchanged', /^NO VIOLATION FOUND, and/, 'offered'],
+  [{ acceptedIn: 'a.txt' }, 'unchanged', /pass, except for those accepted in a.txt/, 'offered'],
   [{ identicalSteps: 5000 }, 'no difference', /5,000 steps/, 'offered'],
   [{ identicalSteps: 5000, passesChecks: null }, 'searched', /BY THE SEARCH/, 'offered'],
   [{ identicalSteps: 5000, passesChecks: false }, 'untidy', /STATIC CHECKS/, 'offered'],

@@ -85,12 +85,17 @@ function sectionsOf(differences: readonly Difference[]): readonly Section[] {
   const errors = failures.filter(({ isViolation }) => !isViolation);
   const outdated = differences.filter((one) => one.kind === 'outdated');
   const [tests, scenarios] = [groupTests(differences), groupScenarios(differences)];
+  const scripts = scenarios.flat().flatMap(scriptBlocks);
   return [
     { title: `Safety violations: ${counted(violations, 'scenario')}`, blocks: violations.map(failureBlock) },
     { title: `Aborted by an error: ${counted(errors, 'test')}`, blocks: errors.map(failureBlock) },
     {
       title: `Now failing: ${counted(tests.flat(), 'test')} (expected → actual)`,
       blocks: tests.map(testBlock),
+    },
+    {
+      title: `Changed expectations or inputs: ${counted(scripts, 'scenario')} (- before, + after)`,
+      blocks: scripts,
     },
     {
       title: `Changed transcripts: ${counted(scenarios.flat(), 'scenario')} (- before, + after)`,
@@ -139,6 +144,13 @@ function scenarioBlock(group: Group<ComparedScenario>): Block {
 }
 
 const marks = { same: ' ', removed: '-', added: '+' };
+
+/** The changed lines that a person has written. Behind the first change of a group, nobody would see them. */
+function scriptBlocks({ path, lines }: ComparedScenario): readonly Block[] {
+  const changed = lines.filter(({ kind, text }) => kind !== 'same' && /^\w/.test(text));
+  if (changed.length === 0) return [];
+  return [[basename(path), ...changed.map(({ kind, text }) => shortened(`  ${marks[kind]} ${text}`))]];
+}
 
 /**
  * The first changed lines of a transcript. For context, they are preceded by the scenario command that was

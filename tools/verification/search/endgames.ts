@@ -50,7 +50,7 @@ function passCoup(run: Run, random: SeededRandom, mix: EventMix, broken: readonl
   renewLease(random.chance(0.5) ? everyone(run) : drawConnected(run, random));
   if (random.chance(0.5)) run.take({ kind: 'loss' });
   const server = random.below(run.servers.length);
-  for (const action of lastActionsOfOneServer(broken, random.pick([0, 1, 2, 3]))) {
+  for (const action of lastActionsOfOneServer(broken, random.pick([0, 0, 0, 1, 2, 3]))) {
     // A timer among these actions may have outlasted the lease.
     renewLease(everyone(run) & ~(1 << server));
     if (run.safety.violation === null) repeatOn(server, action, run, random);

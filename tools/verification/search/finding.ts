@@ -19,7 +19,11 @@ import { canWorkAlone } from './working-quorum.ts';
 export type Severity = 'safety' | 'lemma' | 'liveness' | 'invariant';
 
 /** From the worst. What users would see comes before what only the proof needs. */
-export const bySeverity: readonly Severity[] = ['safety', 'liveness', 'lemma'];
+const bySeverity: readonly Severity[] = ['safety', 'liveness', 'lemma'];
+
+/** Lower is worse. Every choice between findings goes by this, and having none is best. */
+export const rankOf = (severity?: Severity | null): number =>
+  severity ? bySeverity.indexOf(severity) : Infinity;
 
 /** Plain data, so it can be replayed or sent to another process. */
 export interface Finding {

@@ -25,14 +25,9 @@ const models: readonly (readonly [ChartName, RandomModel<unknown, unknown>])[] =
   ['server', forcedClusterModel],
 ];
 
-/** One round of the models that belong to these charts. Returns the first finding. */
-export function searchModels(charts: readonly ChartName[], options: ModelOptions): ModelFinding | null {
-  for (const [chart, model] of models) {
-    const finding = charts.includes(chart) ? searchModel(model, options) : null;
-    if (finding !== null) return finding;
-  }
-  return null;
-}
+/** One round of the models that belong to these charts. */
+export const searchModels = (charts: readonly ChartName[], options: ModelOptions): readonly ModelFinding[] =>
+  models.flatMap(([chart, model]) => (charts.includes(chart) && searchModel(model, options)) || []);
 
 /** Its runs are much longer than those of the other models, so it has a budget of its own. */
 export const searchAdmission = (options: ModelOptions): ModelFinding | null =>

@@ -21,8 +21,10 @@ import {
   findingIn,
   findingOf,
   isFinal,
+  rankOf,
   repeat,
   repeatActions,
+  severityOf,
 } from './finding.ts';
 import { followPath } from './follow-path.ts';
 import { messageTypeOf } from './invented-messages.ts';
@@ -49,8 +51,8 @@ export interface SearchOptions {
   readonly charts?: readonly ChartName[];
   /** Looks for a violation that users would see. Only a final finding ends it early. */
   readonly isDeep?: boolean;
-  /** Gets the first liveness violation, shortened, while the search goes on. */
-  readonly onStall?: (finding: Finding) => void;
+  /** Gets each finding that is worse than all before, shortened, unless it is a safety violation. */
+  readonly onFinding?: (finding: Finding | ModelFinding) => void;
   /** Called before each phase with the number of phases so far. Without a cluster, a run counts as one. */
   readonly mayContinue: (phases: number) => boolean;
   /** The core from before the edit. The search continues from steps in which the two differ. */
@@ -102,6 +104,8 @@ const EDITED_MODEL_RUNS = 400;
 /** The same for admission, whose runs are longer. Without a cluster to search, it gets the above. */
 const ADMISSION_RUNS = 50;
 const EDITED_ADMISSION_RUNS = 300;
+/** While a model has a finding, the clusters get one of this many rounds, and so half of the time. */
+const ROUNDS_PER_CLUSTERS = 10;
 /** Until this many divergences are known, half of the phases with an affected transition are compared. */
 const WANTED_DIVERGENCES = 300;
 /** The first phases that take an affected transition are all compared, up to this many. */
@@ -152,7 +156,9 @@ class Search {
   readonly #brokenRuns = new Map<string, Lead>();
   /** How often each coarse state class was new in an exploration. */
   readonly #classCounts = new Map<number, number>();
-  readonly #findings: { [Severity in 'safety' | 'lemma' | 'liveness']?: Finding } = {};
+  /** Of the clusters and all models. */
+  #worst: Finding | ModelFinding | null = null;
+  #brokenRun: Finding | null = null;
   readonly #brokenInvariants = new Map<string, Finding>();
   #phases = 0;
   #maxPhases = Number.POSITIVE_INFINITY;
@@ -176,16 +182,14 @@ class Search {
   run(): SearchResult {
     const { charts = allCharts, brokenRun } = this.#options;
     if (brokenRun) this.#record(brokenRun, this.#emptyPrefix());
-    const modelFinding = this.#runRounds(charts);
-    const { safety, lemma, liveness } = this.#findings;
-    const finding = safety ?? liveness ?? lemma;
-    const isQuiet = modelFinding === null && finding === undefined;
+    this.#runRounds(charts);
+    const finding = this.#worst;
     this.#forgetFeatures();
-    const inQuorums = isQuiet && charts.includes('server') ? searchQuorums(this.#random) : null;
+    const inQuorums = finding === null && charts.includes('server') ? searchQuorums(this.#random) : null;
     this.#countFeatures();
     return {
-      finding: modelFinding ?? (finding === undefined ? inQuorums : this.#simplified(finding)),
-      brokenRun: lemma ?? null,
+      finding: finding === null ? inQuorums : this.#simplified(finding),
+      brokenRun: this.#brokenRun,
       brokenInvariants: finding
         ? []
         : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),
@@ -200,8 +204,7 @@ class Search {
     };
   }
 
-  /** Returns the finding of a model. Those of the clusters are in `#findings`. */
-  #runRounds(charts: readonly ChartName[]): ModelFinding | null {
+  #runRounds(charts: readonly ChartName[]): void {
     const edited = searchedBranches.filter(({ number }) => this.#affected.has(number)).map(chartOf);
     const runs = edited.some((chart) => chart !== 'server') ? EDITED_MODEL_RUNS : MODEL_RUNS;
     const beside =
@@ -218,26 +221,25 @@ class Search {
         if (this.#affected.has(branch)) this.#affectedCount += 1;
       },
     };
-    let found: ModelFinding | null = null;
-    while (this.#mayContinue()) {
+    for (let round = 0; this.#mayContinue(); round += 1) {
       this.#forgetFeatures();
-      found =
-        searchModels(charts, { random: this.#random, runs, taken }) ??
-        (charts.includes('admission') ? searchAdmission({ ...ofAdmission, taken }) : null) ??
-        found;
+      const found = [
+        ...searchModels(charts, { random: this.#random, runs, taken }),
+        charts.includes('admission') ? searchAdmission({ ...ofAdmission, taken }) : null,
+      ].filter((finding) => finding !== null);
       this.#countFeatures();
-      if (found !== null && !(this.#options.isDeep && found.isLemma)) break;
-      if (found !== null) this.#phases += FURTHER_RUNS;
-      else if (charts.includes('server')) this.#searchClusters();
-      else this.#phases += runs;
+      for (const finding of found) this.#keepIfWorst(finding);
+      if (found.some((finding) => !this.#options.isDeep || severityOf(finding) === 'safety')) return;
+      this.#phases += found.length * FURTHER_RUNS;
+      if (!charts.includes('server')) this.#phases += runs;
+      else if (found.length === 0 || round % ROUNDS_PER_CLUSTERS === 0) this.#searchClusters();
     }
-    return found;
   }
 
   #searchClusters(): void {
-    for (let count = this.#findings.lemma ? CHECKED_AFTER_LEMMA : CHECKED_RUNS; count > 0; count -= 1)
+    for (let count = this.#brokenRun ? CHECKED_AFTER_LEMMA : CHECKED_RUNS; count > 0; count -= 1)
       this.#check(this.#drawPrefix());
-    this.#explore(this.#drawPrefix(this.#random.chance(0.5) && this.#findings.lemma === undefined));
+    this.#explore(this.#drawPrefix(this.#random.chance(0.5) && this.#brokenRun === null));
     if (this.#options.isDeep && this.#phases > PHASES_FOR_LEMMAS) this.#leads ??= new LeadPool(this.#random);
     if (this.#leads !== null) this.#followLeads(this.#leads);
   }
@@ -258,7 +260,8 @@ class Search {
   }
 
   /** A run may spend most of its steps on adding voters. Without them it often needs only its last steps. */
-  #simplified(finding: Finding): Finding {
+  #simplified(finding: Finding | ModelFinding): Finding | ModelFinding {
+    if (finding.kind === 'model') return finding;
     const shortest = this.#withUsualSettings(this.#shortened(finding));
     const { actions, settings } = shortest;
     if (settings.voters === settings.size) return shortest;
@@ -271,7 +274,7 @@ class Search {
   }
 
   /** An empty run, or one that ends at a divergence, at an affected transition, or a few actions before. */
-  #drawPrefix(mayInvent = this.#findings.lemma === undefined): Prefix {
+  #drawPrefix(mayInvent = this.#brokenRun === null): Prefix {
     const random = this.#random;
     const known = this.#divergences.draw(0.5, mayInvent) ?? this.#approaches.draw(0.3, mayInvent);
     const { actions, ...round } = known ? this.#remixed(known) : this.#emptyPrefix();
@@ -526,22 +529,30 @@ class Search {
     takeOutcomes();
   }
 
+  #keepIfWorst(finding: Finding | ModelFinding): void {
+    const severity = severityOf(finding);
+    if (rankOf(severity) >= rankOf(this.#worst && severityOf(this.#worst))) return;
+    this.#worst = finding;
+    if (severity !== 'safety') this.#options.onFinding?.(this.#simplified(finding));
+  }
+
   #record(finding: Finding, round: Round): void {
     const { severity, violation } = finding;
     if (severity === 'invariant') return void this.#brokenInvariants.set(violation.id, finding);
-    const known = this.#findings[severity];
+    const known = this.#brokenRun;
     const { isDeep, phasesAfterFinding = PHASES_AFTER_FINDING } = this.#options;
     const further = isFinal(finding) ? 0 : isDeep ? Infinity : phasesAfterFinding;
     this.#maxPhases = Math.min(this.#maxPhases, this.#phases + further);
     // A run without invented messages shows best what the edit does.
     const isReal = severity === 'lemma' && !hasInventions(finding);
-    const isFirstReal = isReal && (known === undefined || hasInventions(known));
+    const isFirstReal = isReal && (known === null || hasInventions(known));
     const kind = `${violation.name} ${finding.settings.size} ${finding.settings.voters}`;
     const isNewKind = isReal && !this.#brokenRuns.has(kind);
     const kept = isNewKind ? this.#shortened(finding) : finding;
-    if (known === undefined || isFirstReal) this.#findings[severity] = kept;
-    if (severity === 'liveness' && known === undefined) this.#options.onStall?.(this.#simplified(finding));
+    if (isFirstReal && known !== null && this.#worst === known) this.#worst = kept;
+    this.#keepIfWorst(kept);
     if (severity !== 'lemma') return;
+    if (known === null || isFirstReal) this.#brokenRun = kept;
     this.#leads ??= new LeadPool(this.#random);
     if (isReal) {
       const run = repeatActions(kept, this.#context);

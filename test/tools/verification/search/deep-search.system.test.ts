@@ -1,4 +1,4 @@
-/** The deep search finds two bugs. The long tier has those that need several searches. */
+/** The deep search finds a few bugs. The long tier has those that need several searches. */
 
 import { afterAll, expect, it } from 'vitest';
 import { generatedCore } from '../../../../runtime/raft/server-core.ts';
@@ -6,7 +6,12 @@ import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { type Action, listActions } from '../../../../tools/verification/search/actions.ts';
 import { Run } from '../../../../tools/verification/search/cluster-run.ts';
 import { takeEndgame } from '../../../../tools/verification/search/endgames.ts';
-import { checkLiveness, checkQuiescence, findingOf } from '../../../../tools/verification/search/finding.ts';
+import {
+  checkLiveness,
+  checkQuiescence,
+  findingOf,
+  severityOf,
+} from '../../../../tools/verification/search/finding.ts';
 import { takePhase } from '../../../../tools/verification/search/phases.ts';
 import { drawDeepMix, drawRound } from '../../../../tools/verification/search/rounds.ts';
 import { RunEffects } from '../../../../tools/verification/search/run-effects.ts';
@@ -98,4 +103,34 @@ it('no endgame harms the unedited protocol, whichever run it repeats', () => {
     }
     expect(findingOf(run) ?? checkLiveness(run)).toBeNull();
   }
+});
+
+it('a finding of the locks is passed on at once, and does not hide two leaders in a term', async () => {
+  const changes = [
+    {
+      path: 'spec/rules/locks.ts',
+      from: 'nowMs - renewalSeenMs >= ttlMs',
+      to: 'renewalSeenMs - nowMs >= ttlMs',
+    },
+    {
+      path: 'spec/rules/elections.ts',
+      from: 'state.votedFor === event.candidateId',
+      to: 'event.candidateId !== state.id',
+    },
+  ];
+  const searchEdit = await planter.plant(plantedBug({ id: 'two-bugs', name: 'two bugs', why: '', changes }));
+  const early: string[] = [];
+
+  const { finding } = searchEdit(
+    {
+      seed: 1,
+      isDeep: true,
+      onFinding: (one) => early.push(`${one.kind} ${severityOf(one)}`),
+      mayContinue: (phases) => phases < PHASES,
+    },
+    false,
+  );
+
+  expect(early).toContain('model liveness');
+  expect(finding).toMatchObject({ kind: 'cluster', severity: 'safety' });
 });

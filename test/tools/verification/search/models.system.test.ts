@@ -75,7 +75,7 @@ it.each(sampleOf(modelEdits, { oneIn: 6 }))('$path: $name: $expected', async (ed
   const random = new SeededRandom(1);
 
   let found: string | null = null;
-  // As in the search, a standstill counts only if no run shows anything worse.
+  // The table names a standstill only if no run breaks a lemma or a safety property.
   const goesOn = () => found === null || (found === model.livenessId && found !== edit.expected);
   for (let count = 0; count < RUNS && goesOn(); count += 1) {
     const { brokenLemma, violation } = play(model, model.draw(random));

@@ -5,18 +5,22 @@ import type { Severity } from '../../../../tools/verification/search/finding.ts'
 import {
   merged,
   type Result,
+  type SearchProcess,
   searchesOfTree,
   searchSafety,
 } from '../../../../tools/verification/verify/safety/search-safety.ts';
+import type { ReportedFinding } from '../../../../tools/verification/verify/safety/search-worker.ts';
 
 /** A process that the test moves on by hand. */
 class Searcher {
   isKilled = false;
   reach: (phases: number) => void = () => undefined;
+  stall: () => void = () => undefined;
   #end: (result: Result | null) => void = () => undefined;
 
-  run(_plan: unknown, onProgress: (phases: number) => void): Promise<Result | null> {
+  run(...[, onProgress, options]: Parameters<SearchProcess['run']>): Promise<Result | null> {
     this.reach = onProgress;
+    this.stall = () => options?.onFinding?.({ severity: 'liveness' } as ReportedFinding);
     return new Promise((resolve) => {
       this.#end = resolve;
     });
@@ -52,6 +56,16 @@ it('a broken lemma stops the other search only once that has gone further', asyn
 
   expect(other.isKilled).toBe(true);
   expect(await results).toMatchObject([{ phases: 2200 }]);
+});
+
+it('a search that has found a stall is not stopped by the lemma of the other', async () => {
+  const { one, other } = start();
+
+  other.stall();
+  await one.find('lemma', 2200);
+  other.reach(2500);
+
+  expect(other.isKilled).toBe(false);
 });
 
 it('the lemma after the fewest phases is reported, even if its process is the slower one', async () => {

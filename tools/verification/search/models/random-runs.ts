@@ -92,7 +92,7 @@ export interface ModelOptions {
   readonly taken: { add(branch: number): void };
 }
 
-/** Prefers a safety violation to a broken lemma, and that to a liveness violation. */
+/** Returns the worst finding, as `rankOf` ranks them. */
 export function searchModel<Settings, Action>(
   model: RandomModel<Settings, Action>,
   { random, runs, taken }: ModelOptions,
@@ -110,8 +110,8 @@ export function searchModel<Settings, Action>(
       breaking.push({ ...run, actions: run.actions.slice(0, soundActions + 1) });
     if (violation !== null) stalled ??= run;
   }
-  if (breaking[0] !== undefined) return findingOf(model, breaking[0], 'brokenLemma');
-  return stalled && findingOf(model, stalled, 'violation');
+  if (stalled !== null) return findingOf(model, stalled, 'violation');
+  return breaking[0] === undefined ? null : findingOf(model, breaking[0], 'brokenLemma');
 }
 
 function continued<Run extends DrawnRun<unknown, unknown>>(start: Run | null, rest: Run): Run {

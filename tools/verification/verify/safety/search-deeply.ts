@@ -71,7 +71,7 @@ export async function searchDeeply(
   const runSearches = async (child: SearchProcess) => {
     for (const index of indexes) {
       const task = { ...plan, seed: index + 1, isDeep: true, near: 'edit' } as const;
-      const result = await child.run(task, (phases) => count(index, phases), { onStall: onFinding });
+      const result = await child.run(task, (phases) => count(index, phases), { onFinding });
       if (result === null) return;
       const found = result.counterexample;
       count(index, result.phases);

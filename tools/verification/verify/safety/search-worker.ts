@@ -84,7 +84,7 @@ export interface TakenBranch {
 
 export type WorkerReport =
   | { readonly kind: 'progress'; readonly phases: number }
-  | { readonly kind: 'stall'; readonly finding: ReportedFinding }
+  | { readonly kind: 'finding'; readonly finding: ReportedFinding }
   | {
       readonly kind: 'result';
       readonly counterexample: ReportedFinding | null;
@@ -148,7 +148,9 @@ function reportOf(
     };
   const { lines, branches, steps, fields } = recordRun(finding, generatedCore);
   const effect = oldCore && firstEffectOf(finding, oldCore, generatedCore);
-  const trace = `${task.folder}/${finding.violation.id}-${task.isDeep ? 'deep-' : ''}${task.seed}.ndjson`;
+  // A later run must not replace one whose name has been printed.
+  const name = task.isDeep ? `deep-${task.seed}-${branches.length}` : task.seed;
+  const trace = `${task.folder}/${finding.violation.id}-${name}.ndjson`;
   mkdirSync(dirname(trace), { recursive: true });
   writeFileSync(trace, lines.map((line) => `${line}\n`).join(''));
   const context = { core: generatedCore, effects: new RunEffects() };
@@ -182,7 +184,7 @@ async function runTask(task: SearchTask): Promise<void> {
     mayContinue: within(task),
     isDeep,
     brokenRun,
-    ...(isDeep && { onStall: (finding) => report({ kind: 'stall', finding: judged(finding) }) }),
+    onFinding: (finding) => report({ kind: 'finding', finding: judged(finding) }),
   });
   report({
     kind: 'result',

@@ -10,7 +10,10 @@ import { insertProbes } from '../safety/insert-probes.ts';
 import type { PlantedEdit } from './planted-edits.ts';
 
 type SearchEdit = (
-  options: Pick<SearchOptions, 'seed' | 'isDeep' | 'brokenRun' | 'mayContinue' | 'phasesAfterFinding'>,
+  options: Pick<
+    SearchOptions,
+    'seed' | 'isDeep' | 'brokenRun' | 'onFinding' | 'mayContinue' | 'phasesAfterFinding'
+  >,
   isNearEdit?: boolean,
 ) => SearchResult;
 

@@ -103,10 +103,16 @@ const FEWER_FRAMES_SCRIPT = `{
   window.cancelAnimationFrame = (id) => (id < 0 ? clearTimeout(-id) : cancel(id));
 }`;
 
-async function newPage(browser: Browser) {
+/** A page beside the shared one. The caller closes it. */
+export async function furtherPage(browser: Browser): Promise<Page> {
   const page = await browser.newPage();
   await page.addInitScript(FEWER_FRAMES_SCRIPT);
   page.setDefaultTimeout(HUNG_MS);
+  return page;
+}
+
+async function newPage(browser: Browser) {
+  const page = await furtherPage(browser);
   const opened = { page, errors: [] as string[] };
   page.on('console', (said) => {
     if (said.type() === 'error') opened.errors.push(said.text());

@@ -10,7 +10,7 @@ import { TestProcess } from '../../setup/test-process.ts';
 import { byTier } from '../../setup/tier.ts';
 import { putKey } from '../server/gateway-client.ts';
 import { eventually } from './eventually.ts';
-import { sharedBrowser } from './opened-page.ts';
+import { furtherPage, sharedBrowser } from './opened-page.ts';
 import { mockStately } from './stately-site.ts';
 
 const read = (name: string) => readFileSync(join(repository, name), 'utf8');
@@ -32,7 +32,7 @@ async function inspect(flag: string, endpoints: readonly string[]) {
 }
 
 async function newPage(errors: string[]): Promise<Page> {
-  const page = await (await sharedBrowser()).newPage();
+  const page = await furtherPage(await sharedBrowser());
   onTestFinished(() => page.close());
   page.on('pageerror', (error) => errors.push(String(error)));
   return page;

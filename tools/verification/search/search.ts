@@ -75,7 +75,7 @@ export interface SearchOptions {
 export interface SearchResult {
   /** The most severe finding, shortened: a safety violation, a liveness violation, or a broken lemma. */
   readonly finding: Finding | ModelFinding | null;
-  /** A run of a cluster that breaks a lemma, even if there is a worse finding. */
+  /** A run of a cluster that breaks a lemma, shortened, even if there is a worse finding. */
   readonly brokenRun: Finding | null;
   /** One run for each design invariant that was broken. */
   readonly brokenInvariants: readonly Finding[];
@@ -189,7 +189,8 @@ class Search {
     this.#countFeatures();
     return {
       finding: finding === null ? inQuorums : this.#simplified(finding),
-      brokenRun: this.#brokenRun,
+      // Shortening often removes the invented messages, and only a run without them can lead to harm.
+      brokenRun: this.#brokenRun && this.#shortened(this.#brokenRun),
       brokenInvariants: finding
         ? []
         : [...this.#brokenInvariants.values()].map((one) => this.#shortened(one)),

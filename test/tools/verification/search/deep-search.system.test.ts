@@ -78,8 +78,7 @@ it('goes on from the run that has broken a lemma, to two leases after a late Tim
       to: '  state.leaseIsRevoked = false;\n  if (transfer.token !== null) effects',
     }),
   );
-  const { finding: first } = searchEdit({ seed: 1, mayContinue: (phases) => phases < 13_000 }, false);
-  const brokenRun = first?.kind === 'cluster' ? first : null;
+  const { brokenRun } = searchEdit({ seed: 1, mayContinue: (phases) => phases < 13_000 }, false);
 
   const found = [1, 2, 3].map((seed) =>
     searchEdit({ seed, isDeep: true, brokenRun, mayContinue: (phases) => phases < 10_000 }),

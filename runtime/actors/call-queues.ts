@@ -1,7 +1,7 @@
 /** The calls of this process for each actor. They wait in order, so they do not conflict with each other. */
 
 import { defined } from '../base/assert.ts';
-import { AbortError, onAbort } from '../member/abort.ts';
+import { AbortError, onAbort } from '../calls/abort.ts';
 
 export class Call<Request, Result> {
   readonly request: Request;

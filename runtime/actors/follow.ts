@@ -1,7 +1,7 @@
 /** Follows one actor through the commits of this process, and through a watch of its record. */
 
 import { NodeStoppedError } from '../base/errors.ts';
-import { onAbort } from '../member/abort.ts';
+import { onAbort } from '../calls/abort.ts';
 import { NoSuchActorError } from './actor-errors.ts';
 import type { Committer, Step } from './committer.ts';
 import { NEVER } from './store-maps.ts';

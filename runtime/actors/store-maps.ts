@@ -1,7 +1,7 @@
 /** What the store of actors holds, and how its commands find their way in it. README.md has the format. */
 
+import type { ReadonlyStateMap, StateMap } from '../calls/machines/machine-signatures.ts';
 import { map } from '../member/machines/define-machine.ts';
-import type { ReadonlyStateMap, StateMap } from '../member/machines/state-draft.ts';
 import { chartIn, isWakeKey } from './addresses.ts';
 import type { Shape } from './context-fields.ts';
 

@@ -1,6 +1,6 @@
 /** The commands with which workers take tasks, keep them, and give them back. */
 
-import type { CallContext } from '../member/machines/machine-handler.ts';
+import type { CallContext } from '../calls/machines/machine-signatures.ts';
 import { addressIn, isWakeKey, taskKey } from './addresses.ts';
 import { post } from './mailboxes.ts';
 import {

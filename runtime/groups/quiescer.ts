@@ -12,8 +12,8 @@ import {
   type RestPoint,
   type ServerState,
 } from '../../generated/vocabulary.ts';
+import { bytesOfText, textOfBytes } from '../calls/store-keys.ts';
 import type { RaftNode } from '../member/raft-node.ts';
-import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import type { GroupClock } from './group-clock.ts';
 import type { HostTransport } from './host-transport.ts';

@@ -2,8 +2,8 @@
  * Holds back the new commands of a host's groups for a moment, so that a backup can read them all at once.
  */
 
+import { bytesOfText, textOfBytes } from '../calls/store-keys.ts';
 import type { RaftNode } from '../member/raft-node.ts';
-import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import type { HostCalls } from './host-calls.ts';
 

@@ -4,11 +4,11 @@
  */
 
 import { doublingBounds, Histogram } from '../base/histogram.ts';
+import { type BatchedCall, forEachOutcome } from '../calls/machines/call-batch.ts';
+import { keyOfText } from '../calls/store-keys.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { callOutcomeIn, decodeResult } from '../store/result-encoding.ts';
-import { type BatchedCall, forEachOutcome } from './machines/call-batch.ts';
 import type { Handler } from './machines/machine-handler.ts';
-import { keyOfText } from './store-keys.ts';
 
 /** From 0.25 ms to 8 s, which is above the default request timeout. */
 const BOUNDS = doublingBounds(0.00025, 16);

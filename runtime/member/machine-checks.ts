@@ -2,6 +2,8 @@
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../base/errors.ts';
+import { isSame } from '../calls/maps/map-values.ts';
+import { hasPrefix, isForStore, withoutMark } from '../calls/store-prefix.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import {
   decodeCommand,
@@ -13,8 +15,6 @@ import type { StateMachine } from '../raft/state-machine.ts';
 import type { DiskImage } from '../raft/storage/storage.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodeResult } from '../store/result-encoding.ts';
-import { isSame } from './maps/map-values.ts';
-import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
 /** These strings are stored. */
 export const NO_MACHINE = 'no state machine';

@@ -12,8 +12,8 @@ import { defined } from '../base/assert.ts';
 import { DamagedSnapshotError } from '../base/errors.ts';
 import { joinBytes } from '../base/join-bytes.ts';
 import { isBytes } from '../base/value-kinds.ts';
+import { hasPrefix, mayHavePrefix, PREFIX_BYTES, prefix } from '../calls/store-prefix.ts';
 import type { SnapshotSink, SnapshotSource } from '../raft/state-machine.ts';
-import { hasPrefix, mayHavePrefix, PREFIX_BYTES, prefix } from './store-prefix.ts';
 
 const LENGTH_BYTES = 4;
 /** Written instead of a length, to say that the version follows. */

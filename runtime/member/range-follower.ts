@@ -1,5 +1,6 @@
 /** Lists a key range in the local store and then watches it, without blocking the event loop. */
 
+import { type FollowerDependencies, PagedFollower, type ReadValue } from '../calls/paged-follower.ts';
 import { onlyKey, range as readRange } from '../store/build-requests.ts';
 import type { KeyValueMachine } from '../store/key-value-machine.ts';
 import { DEFAULT_PAGE_BYTES, encodePage } from '../store/page-query.ts';
@@ -10,9 +11,6 @@ import type { RangeResult } from '../store/results.ts';
 import type { EventBatch } from '../store/watch/change-reader.ts';
 import type { Watcher } from '../store/watch/watchers.ts';
 import { WorkMeter } from '../store/work-meter.ts';
-import { type FollowerDependencies, PagedFollower, type ReadValue } from './paged-follower.ts';
-
-export type { RangeReader, ReadValue } from './paged-follower.ts';
 
 /** Reads the watcher's next events in one time slice. Undefined if they were compacted. */
 export function readBatch(watcher: Watcher): EventBatch | undefined {

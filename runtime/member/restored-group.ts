@@ -2,14 +2,14 @@
 
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../generated/vocabulary.ts';
+import { allLocks } from '../calls/locks/lock-commands.ts';
+import { HISTORY_KEY, keysWith } from '../calls/store-keys.ts';
 import { SessionMachine } from '../raft/sessions/session-machine.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import type { Storage } from '../raft/storage/storage.ts';
 import { deletion } from '../store/build-requests.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
-import { allLocks } from './locks/lock-commands.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
-import { HISTORY_KEY, keysWith } from './store-keys.ts';
 
 export interface RestoredGroup {
   /** The snapshot of a NodeMachine. The chunks must stay valid. */

@@ -4,15 +4,15 @@
  */
 
 import { invalidArgument } from '../base/option-checks.ts';
+import { type LockCommand, rebuildLockCommand } from '../calls/locks/lock-commands.ts';
+import { decode } from '../calls/maps/map-values.ts';
+import { isMapKey } from '../calls/store-keys.ts';
+import { hasPrefix, isForStore, withoutMark } from '../calls/store-prefix.ts';
 import { decodeCommand as decodeEnvelope } from '../raft/sessions/envelope.ts';
 import { compareBytes } from '../store/byte-string.ts';
 import { splitPage } from '../store/page-query.ts';
 import { decodeCommand, decodeQuery, encodeRequest } from '../store/request-encoding.ts';
 import type { KeyRange, KvCommand, Operation } from '../store/requests.ts';
-import { type LockCommand, rebuildLockCommand } from './locks/lock-commands.ts';
-import { decode } from './maps/map-values.ts';
-import { isMapKey } from './store-keys.ts';
-import { hasPrefix, isForStore, withoutMark } from './store-prefix.ts';
 
 type Kind = 'command' | 'query';
 

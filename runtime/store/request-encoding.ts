@@ -1,7 +1,7 @@
 /**
  * Encodes requests. The first byte is the kind. The kinds are stored in the log, so never change them; only
  * add new ones. Kinds 1 to 4 are in `operation-encoding.ts`, 13 to 17 and 21 in `lease-encoding.ts`, 18 and
- * 19 in `auth/`, 22 in `member/token-floor.ts`, and 255 in `page-query.ts`.
+ * 19 in `auth/`, 22 in `calls/token-floor.ts`, and 255 in `page-query.ts`.
  */
 
 import { withHeadroom } from '../base/headroom.ts';

@@ -1,7 +1,7 @@
 /** Creates the record of a table, and its first shards. */
 
 import { defined } from '../base/assert.ts';
-import type { CallOptions } from '../member/abort.ts';
+import type { CallOptions } from '../calls/abort.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import { waitForDrop } from './drop-table.ts';
 import type { HostTables } from './host-tables.ts';

@@ -2,11 +2,11 @@
 
 import { membersOf } from '../../generated/vocabulary.ts';
 import { defined } from '../base/assert.ts';
-import { decode, encode } from '../member/maps/map-values.ts';
-import { openMap } from '../member/maps/shared-map.ts';
+import { decode, encode } from '../calls/maps/map-values.ts';
+import { openMap } from '../calls/maps/shared-map.ts';
+import { throwIfRejected } from '../calls/shared-store.ts';
+import { keyOfText, keysWith, prefixOf, textOfKey } from '../calls/store-keys.ts';
 import type { RaftNode } from '../member/raft-node.ts';
-import { throwIfRejected } from '../member/shared-store.ts';
-import { keyOfText, keysWith, prefixOf, textOfKey } from '../member/store-keys.ts';
 import { put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { Comparison, KeyRange, PutRequest } from '../store/requests.ts';

@@ -2,7 +2,8 @@
  * What the background work of a host needs from `HostTables`, which starts it: its replicas and its planner.
  */
 
-import type { SharedStore } from '../member/shared-store.ts';
+import type { SharedStore } from '../calls/shared-store.ts';
+import type { MemberStore } from '../member/member-store.ts';
 import type { Directory } from './directory.ts';
 import type { HostSpace } from './host-space.ts';
 import type { ClusterView } from './planner/cluster-view.ts';
@@ -30,7 +31,7 @@ export interface HostContext {
   followSharedGroup(): Promise<void>;
   activeShard(id: number): NewShard | undefined;
   shard(id: number): Promise<OpenShard>;
-  clientOf(store: SharedStore, shard: NewShard, table?: string): ShardClient;
+  clientOf(store: MemberStore, shard: NewShard, table: string): ShardClient;
   changed(ms: number): Promise<void>;
   wake(): void;
 }

@@ -6,8 +6,8 @@
 
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError } from '../base/errors.ts';
+import { openMap, type SharedMap } from '../calls/maps/shared-map.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
-import { openMap, type SharedMap } from '../member/maps/shared-map.ts';
 import { QuotaAlarm } from '../member/quota-alarm.ts';
 import type { RaftNode } from '../member/raft-node.ts';
 import { ReplicaSpace, type ReplicaUsage, type ShardOutlook } from './replica-space.ts';

@@ -6,8 +6,8 @@
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError, type RaftError } from '../base/errors.ts';
+import { bytesOfText, textOfBytes } from '../calls/store-keys.ts';
 import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
-import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 import { isRestoredMarker } from '../raft/restored-marker.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';

@@ -3,8 +3,9 @@
  * was deposed long ago, so each is a transaction whose comparisons make it harmless then.
  */
 
-import type { SharedStore } from '../member/shared-store.ts';
-import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
+import type { SharedStore } from '../calls/shared-store.ts';
+import { bytesOfText, textOfBytes } from '../calls/store-keys.ts';
+import type { MemberStore } from '../member/member-store.ts';
 import { onlyKey, put, range } from '../store/build-requests.ts';
 import { type ByteString, EMPTY_KEY, keyAfter } from '../store/byte-string.ts';
 import type { Comparison, DeleteRangeRequest, Operation } from '../store/requests.ts';
@@ -48,7 +49,7 @@ export async function issueToken(
 }
 
 /** The host that made the latest attempt, according to the local replica. Undefined if there was none. */
-export function latestAttemptOf(source: SharedStore, { number }: Migration): string | undefined {
+export function latestAttemptOf(source: MemberStore, { number }: Migration): string | undefined {
   const found = source.readLocal(range(onlyKey(OUTGOING)));
   const [pair] = found.kind === 'range' ? found.kvs : [];
   // Earlier releases have stored an empty value.

@@ -10,12 +10,11 @@ import {
   RequestTimeoutError,
   RequestTooLargeError,
 } from '../base/errors.ts';
+import { SharedStore } from '../calls/shared-store.ts';
+import { forStore } from '../calls/store-prefix.ts';
 import type { HostTransport } from '../groups/host-transport.ts';
-import { SharedStore } from '../member/shared-store.ts';
-import { forStore } from '../member/store-prefix.ts';
 import type { Clock, RunningTimer } from '../raft/clock/clock.ts';
 import { defaultRequestLimits, MAX_TIMEOUTS } from '../raft/requests/request-limits.ts';
-import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { encodeRequest } from '../store/request-encoding.ts';
 
 export type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
@@ -34,9 +33,7 @@ const HEADER_BYTES = 8;
 export function remoteStore(id: number, members: readonly string[], host: CallingHost): SharedStore {
   const shard = new RemoteShard(id, members as readonly NodeId[], host);
   const send = (kind: StoreCall) => (bytes: Uint8Array) => shard.send(kind, bytes);
-  // The local store stays empty: changes can be watched only on a host with a replica.
-  const machine = { localStore: new KeyValueMachine(), watchStore: () => undefined };
-  return new SharedStore({ clock: host.clock, machine, propose: send('command'), read: send('query') });
+  return new SharedStore({ clock: host.clock, propose: send('command'), read: send('query') });
 }
 
 /**

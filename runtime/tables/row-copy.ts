@@ -1,9 +1,10 @@
 /** Copies the rows of a key range from one shard to another, and then the changes to them. */
 
-import { FlightLimit } from '../member/flight-limit.ts';
-import { MapChanges, type UnreadChange } from '../member/maps/map-changes.ts';
+import { FlightLimit } from '../calls/flight-limit.ts';
+import { MapChanges, type UnreadChange } from '../calls/maps/map-changes.ts';
+import type { SharedStore } from '../calls/shared-store.ts';
+import type { MemberStore } from '../member/member-store.ts';
 import type { RangeFollower } from '../member/range-follower.ts';
-import type { SharedStore } from '../member/shared-store.ts';
 import { deletion, put } from '../store/build-requests.ts';
 import type { Comparison, Operation } from '../store/requests.ts';
 import { changeIf, rowsOf } from './shard-state.ts';
@@ -38,7 +39,7 @@ const POLL_INTERVAL_MS = 2;
 
 export interface MigratingShards {
   readonly migration: Migration;
-  readonly source: SharedStore;
+  readonly source: MemberStore;
   readonly target: SharedStore;
   /** True once the local replica has stopped, or another attempt has ended the migration. */
   readonly isAbandoned: () => boolean;

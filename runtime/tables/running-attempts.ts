@@ -4,8 +4,8 @@
  */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
+import { bytesOfText, textOfBytes } from '../calls/store-keys.ts';
 import type { RaftHost } from '../groups/raft-host.ts';
-import { bytesOfText, textOfBytes } from '../member/store-keys.ts';
 
 /** How long a stalled host is waited for. Writers may be waiting too, and time out after five seconds. */
 const PATIENCE_MS = 2000;

@@ -4,8 +4,8 @@
  * of the leader, and the scan can read each page from any replica.
  */
 
-import type { SharedStore } from '../member/shared-store.ts';
-import { keysWith } from '../member/store-keys.ts';
+import { keysWith } from '../calls/store-keys.ts';
+import type { MemberStore } from '../member/member-store.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import { deletion, ifUnchanged, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
@@ -31,12 +31,12 @@ export function holdKey(name: string, holder: Holder = 'scan'): ByteString {
 export class ScanHolds {
   /** True while the host is short of memory. Writes then take precedence over scans. */
   isTight = false;
-  readonly #store: SharedStore;
+  readonly #store: MemberStore;
   readonly #clock: Pick<Clock, 'nowMs'>;
   /** When this replica first saw each hold, by the revision of its latest renewal. */
   #seenAtMs = new Map<number, number>();
 
-  constructor(store: SharedStore, clock: Pick<Clock, 'nowMs'>) {
+  constructor(store: MemberStore, clock: Pick<Clock, 'nowMs'>) {
     this.#store = store;
     this.#clock = clock;
   }

@@ -1,6 +1,6 @@
 /** Tells the planner where to split a shard, and whether to merge it. Only a replica has its keys. */
 
-import type { SharedStore } from '../member/shared-store.ts';
+import type { MemberStore } from '../member/member-store.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { ShardAdvice } from './planner/cluster-view.ts';
@@ -25,12 +25,12 @@ export class ShardAdvisor {
   /** Undefined unless this replica leads a shard that is not being migrated. */
   advice: ShardAdvice | undefined;
   readonly #id: number;
-  readonly #store: SharedStore;
+  readonly #store: MemberStore;
   readonly #writes: Map<number, number>;
   readonly #load = new ShardLoad();
 
   /** `writes` is shared by the host's shards: by id, the writes in the last minute, or 0 on a follower. */
-  constructor(id: number, store: SharedStore, writes: Map<number, number>) {
+  constructor(id: number, store: MemberStore, writes: Map<number, number>) {
     this.#id = id;
     this.#store = store;
     this.#writes = writes;
@@ -78,7 +78,7 @@ export class ShardAdvisor {
  * its prefix, a split there is impossible, so this returns the first key with the next prefix.
  */
 async function splitKeyBySize(
-  store: SharedStore,
+  store: MemberStore,
   record: TableRecord,
   keyRange: ShardRange,
 ): Promise<ByteString | undefined> {
@@ -94,7 +94,7 @@ async function splitKeyBySize(
 
 /** The shard key that has this share of the rows before it. Undefined if that is less than one row. */
 async function keyAtShare(
-  store: SharedStore,
+  store: MemberStore,
   keyRange: ShardRange,
   share: number,
 ): Promise<ByteString | undefined> {
@@ -114,7 +114,7 @@ async function keyAtShare(
 }
 
 /** The shard key of the first row in the range. Undefined if there is none. */
-async function firstKey(store: SharedStore, keyRange: ShardRange): Promise<ByteString | undefined> {
+async function firstKey(store: MemberStore, keyRange: ShardRange): Promise<ByteString | undefined> {
   const response = await store.read(range(rowsOf(keyRange), { limit: 1, keysOnly: true }));
   const key = response.kind === 'range' ? response.kvs[0]?.key : undefined;
   return key && shardKeyOfRow(key);
@@ -122,7 +122,7 @@ async function firstKey(store: SharedStore, keyRange: ShardRange): Promise<ByteS
 
 /** The shard keys of the latest writes, with one element per write. */
 function latestWrites(
-  store: SharedStore,
+  store: MemberStore,
   keyRange: ShardRange,
   count = SAMPLED_WRITES,
 ): readonly ByteString[] {

@@ -4,7 +4,7 @@
  */
 
 import { crc32 } from '../base/checksum.ts';
-import { bytesOfText, keyOfText, keyUnder, textOfKey } from '../member/store-keys.ts';
+import { bytesOfText, keyOfText, keyUnder, textOfKey } from '../calls/store-keys.ts';
 import { type ByteString, EMPTY_KEY } from '../store/byte-string.ts';
 import type { NewShard, ShardRecord, TableRecord } from './table-record.ts';
 

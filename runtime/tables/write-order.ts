@@ -4,9 +4,9 @@
  */
 
 import { defined } from '../base/assert.ts';
-import { type Abort, sendFor } from '../member/abort.ts';
-import { CallWindows, endOfBurstMs, isOutage, refusalAfter } from '../member/call-window.ts';
-import { isSame } from '../member/maps/map-values.ts';
+import { type Abort, sendFor } from '../calls/abort.ts';
+import { CallWindows, endOfBurstMs, isOutage, refusalAfter } from '../calls/call-window.ts';
+import { isSame } from '../calls/maps/map-values.ts';
 import type { Clock } from '../raft/clock/clock.ts';
 import type { PendingWrites } from '../raft/requests/pending-writes.ts';
 import type { Operation } from '../store/requests.ts';

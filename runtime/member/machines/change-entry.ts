@@ -4,6 +4,9 @@
  */
 
 import { SharedBuffer } from '../../base/shared-buffer.ts';
+import { type CommandOutcome, OUTCOMES } from '../../calls/machines/outcomes.ts';
+import { bytesOfText, keyOfText } from '../../calls/store-keys.ts';
+import { hasPrefix, isForStore, withoutMark } from '../../calls/store-prefix.ts';
 import { decodeCommand as decodeEnvelope } from '../../raft/sessions/envelope.ts';
 import type { Call } from '../../raft/sessions/session-table.ts';
 import { ByteReader, readItems } from '../../store/byte-reader.ts';
@@ -11,8 +14,6 @@ import type { ByteString } from '../../store/byte-string.ts';
 import { ByteWriter } from '../../store/byte-writer.ts';
 import { decodeCall, encodeRequest } from '../../store/request-encoding.ts';
 import type { CallRequest } from '../../store/requests.ts';
-import { bytesOfText, keyOfText } from '../store-keys.ts';
-import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 
 /** Applying a command stores this record. The next change names it as its predecessor. */
 export interface Progress {
@@ -25,11 +26,8 @@ export interface Progress {
   readonly digest: number;
 }
 
-/** The outcomes are stored as their index. */
-export const OUTCOMES = ['done', 'refused', 'noSpace'] as const;
-
 export interface Effect {
-  readonly outcome: (typeof OUTCOMES)[number];
+  readonly outcome: CommandOutcome;
   /** The result or the refusal, as JSON. */
   readonly value: Uint8Array;
   /** Sorted by key, as a restored snapshot has them. Undefined is a deletion. */

@@ -1,10 +1,10 @@
 /** The keys through which the members compare their clocks. */
 
 import type { NodeId } from '../../../generated/vocabulary.ts';
+import { keyOfText } from '../../calls/store-keys.ts';
+import { hasPrefix, isForStore, withoutMark } from '../../calls/store-prefix.ts';
 import { decodeCommand as decodeEnvelope } from '../../raft/sessions/envelope.ts';
 import { decodeCommand } from '../../store/request-encoding.ts';
-import { keyOfText } from '../store-keys.ts';
-import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
 
 export const REQUEST = keyOfText('machines/clocks');
 /** Holds the revision of the latest request that the member has seen, and its time. */

@@ -14,12 +14,12 @@ import {
   pollIsConclusive,
   pollIsDecided,
 } from '../../../generated/vocabulary.ts';
+import { decodePlain, encodePlain } from '../../calls/machines/plain-json.ts';
+import { revisionOf, type SharedStore } from '../../calls/shared-store.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
 import { put } from '../../store/build-requests.ts';
-import { revisionOf, type SharedStore } from '../shared-store.ts';
 import { REQUEST, responseKey } from './clock-poll-keys.ts';
 import { type MachineStore, valueIn } from './machine-store.ts';
-import { decodePlain, encodePlain } from './plain-json.ts';
 
 /** How long a poll waits for responses, in addition to twice the time that its request took. */
 const WAIT_MS = 500;

@@ -16,9 +16,9 @@ import {
   queryLagMs,
   timeBefore,
 } from '../../../generated/vocabulary.ts';
+import { bytesOfText, textOfBytes } from '../../calls/store-keys.ts';
 import { type Clock, settledWithin } from '../../raft/clock/clock.ts';
 import type { ReportProblem } from '../../raft/node-problem.ts';
-import { bytesOfText, textOfBytes } from '../store-keys.ts';
 
 /** Clocks that differ by more than this are reported. */
 const MAX_SKEW_MS = 10_000;

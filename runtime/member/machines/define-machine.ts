@@ -8,19 +8,8 @@ import {
   validateOptions,
 } from '../../base/option-checks.ts';
 import { isMap, kindOf } from '../../base/value-kinds.ts';
-import { ignoreRejection } from '../../raft/effects/machine-result.ts';
-import { versionRange } from '../../raft/option-ranges.ts';
-import { keyUnder, statePrefix, textOfBytes, textUnder } from '../store-keys.ts';
-import { ChangedState, EMPTY_STATE } from './changed-state.ts';
-import {
-  type CallContext,
-  type Handler,
-  isPromise,
-  isReservedName,
-  runHandler,
-  validArgument,
-} from './machine-handler.ts';
 import type {
+  CallContext,
   CommandState,
   DirectCalls,
   Functions,
@@ -31,8 +20,14 @@ import type {
   StateDeclaration,
   Validated,
   WithJsonResults,
-} from './machine-signatures.ts';
-import { decodePlain, encodePlain, type Json, parsePlain } from './plain-json.ts';
+} from '../../calls/machines/machine-signatures.ts';
+import { isReservedName } from '../../calls/machines/map-names.ts';
+import { decodePlain, encodePlain, type Json, parsePlain } from '../../calls/machines/plain-json.ts';
+import { keyUnder, statePrefix, textOfBytes, textUnder } from '../../calls/store-keys.ts';
+import { ignoreRejection } from '../../raft/effects/machine-result.ts';
+import { versionRange } from '../../raft/option-ranges.ts';
+import { ChangedState, EMPTY_STATE } from './changed-state.ts';
+import { type Handler, isPromise, runHandler, validArgument } from './machine-handler.ts';
 import { StateDraft } from './state-draft.ts';
 
 export interface MachineOptions<Name, State, AllSchemas, Commands, Queries> {

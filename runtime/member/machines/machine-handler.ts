@@ -6,34 +6,16 @@ import { formatThrown } from '../../base/format-value.ts';
 import { strictJson, throwUnlessPlain } from '../../base/json-values.ts';
 import { isError } from '../../base/value-kinds.ts';
 import { visibleLines } from '../../base/visible-text.ts';
+import type {
+  CallContext,
+  SchemaIssue,
+  StandardSchema,
+  Validation,
+} from '../../calls/machines/machine-signatures.ts';
+import { decodePlain, encodePlain, parsePlain } from '../../calls/machines/plain-json.ts';
 import { ignoreRejection } from '../../raft/effects/machine-result.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import { decodePlain, encodePlain, parsePlain } from './plain-json.ts';
 import { DraftMap, type StateDraft } from './state-draft.ts';
-
-export interface CallContext {
-  /** The cluster's time, as Unix time in milliseconds. Never before that of an earlier command. */
-  readonly nowMs: number;
-  /** The `machineVersion` that is active in the cluster. */
-  readonly version: number;
-}
-
-/** A schema from any library that implements https://standardschema.dev, such as zod. */
-export interface StandardSchema<Input = unknown, Output = Input> {
-  readonly '~standard': {
-    readonly validate: (value: unknown) => Validation<Output> | Promise<Validation<Output>>;
-    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
-  };
-}
-
-type Validation<Output> =
-  | { readonly value: Output; readonly issues?: undefined }
-  | { readonly issues: readonly SchemaIssue[] };
-
-export interface SchemaIssue {
-  readonly message: string;
-  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-}
 
 /** One command or query of a machine. */
 export interface Handler {
@@ -210,16 +192,4 @@ function checkSize(subject: string, bytes: number, limit: number): void {
     throw new RangeError(
       `${subject} ${bytes} bytes, and the limit is ${limit}. Work in pages, with entries({ limit }).`,
     );
-}
-
-const PROBED = new Set(['then', 'toJSON', 'asymmetricMatch', 'hasAttribute', 'nodeType', 'tagName']);
-/** Markers such as `$$typeof`, `@@__IMMUTABLE_MAP__@@` and `__esModule`. */
-const MARKER = /^(\$\$|@@|__)/;
-
-/**
- * Property names that the language, serializers and test frameworks look up on any object. A command with
- * such a name would be sent by `await`, `JSON.stringify` or a failing assertion.
- */
-export function isReservedName(name: string): boolean {
-  return name in Object.prototype || PROBED.has(name) || MARKER.test(name);
 }

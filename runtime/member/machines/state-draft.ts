@@ -1,31 +1,19 @@
 /** The state that a command or query sees. Changes stay in the draft until the command has returned. */
 
 import { refuseExtraArguments, validateOptions } from '../../base/option-checks.ts';
+import type { StateMap } from '../../calls/machines/machine-signatures.ts';
+import { decodePlain, deepFreeze, encodePlain } from '../../calls/machines/plain-json.ts';
+import {
+  checkName,
+  type EntryRange,
+  keyRangeOf,
+  keyUnder,
+  scanOptions,
+  textUnder,
+} from '../../calls/store-keys.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import { checkName, type EntryRange, keyRangeOf, keyUnder, scanOptions, textUnder } from '../store-keys.ts';
 import { ChangedState, type StoredState } from './changed-state.ts';
-import { decodePlain, deepFreeze, encodePlain } from './plain-json.ts';
 import { ReadValues } from './read-values.ts';
-
-/** A map of a machine's state, as a query sees it. It is sorted by the UTF-8 bytes of its keys. */
-export interface ReadonlyStateMap<Value> extends Iterable<[string, Value]> {
-  readonly size: number;
-  /** Changing the value in place refuses the call. `set` a changed copy. */
-  get(key: string): Value | undefined;
-  has(key: string): boolean;
-  /** All entries, or one page of them. The server does nothing else meanwhile, so page a large map. */
-  entries(range?: EntryRange): [string, Value][];
-  keys(range?: EntryRange): string[];
-  values(range?: EntryRange): Value[];
-}
-
-/** A map of a machine's state, as a command sees it. A key has 1 to 1,024 bytes of UTF-8. */
-export interface StateMap<Value> extends ReadonlyStateMap<Value> {
-  /** Changing the value in place afterwards refuses the call, unless it is set again. */
-  set(key: string, value: Value): void;
-  /** Returns true if the key existed. */
-  delete(key: string): boolean;
-}
 
 /** A logged call is replayed with the checks that it has passed when it was first run. */
 const loggedScanOptions = { ...scanOptions, from: 'text', to: 'text', signal: 'unlisted' } as const;

@@ -2,10 +2,10 @@
 
 import { type LogEntry, type NodeId, savedConfigurations } from '../../../generated/vocabulary.ts';
 import { DamagedSnapshotError } from '../../base/errors.ts';
+import type { MachineDefinition } from '../../calls/machines/machine-signatures.ts';
 import { TABLE_VERSION } from '../../groups/host-versions.ts';
 import { hasDataOfMachine, kindOfMachine } from '../../member/machine-checks.ts';
 import { handlersOf } from '../../member/machines/define-machine.ts';
-import type { MachineDefinition } from '../../member/machines/machine-signatures.ts';
 import { NodeMachine } from '../../member/node-machine.ts';
 import { absentMachine } from '../../raft/absent-machine.ts';
 import { restoreStateMachine, takeSnapshot } from '../../raft/effects/guarded-snapshots.ts';

@@ -2,8 +2,8 @@
 
 import { NoLeaderError, QueueFullError, type RaftError, RequestTimeoutError } from '../../base/errors.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
-import { Abort } from '../../member/abort.ts';
-import { isLockKey } from '../../member/locks/lock-commands.ts';
+import { Abort } from '../../calls/abort.ts';
+import { isLockKey } from '../../calls/locks/lock-commands.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import { readBatch } from '../../member/range-follower.ts';
 import { checkSharedRequest } from '../../member/untrusted-requests.ts';

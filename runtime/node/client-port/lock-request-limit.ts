@@ -2,8 +2,8 @@
 
 import { defined } from '../../base/assert.ts';
 import { QueueFullError } from '../../base/errors.ts';
-import type { LockCommand } from '../../member/locks/lock-commands.ts';
-import type { SharedStore } from '../../member/shared-store.ts';
+import type { LockCommand } from '../../calls/locks/lock-commands.ts';
+import type { MemberStore } from '../../member/member-store.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 
@@ -11,14 +11,14 @@ import type { ByteString } from '../../store/byte-string.ts';
 const RECOUNT_MS = 1000;
 
 export class LockRequestLimit {
-  readonly #store: Pick<SharedStore, 'mayHave'>;
+  readonly #store: Pick<MemberStore, 'mayHave'>;
   readonly #clock: Pick<Clock, 'nowMs'>;
   readonly #limit: number;
   /** The keys that this connection has written, each with the number of its commands in flight. */
   readonly #keys = new Map<ByteString, number>();
   #recountAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(store: Pick<SharedStore, 'mayHave'>, clock: Pick<Clock, 'nowMs'>, limit: number) {
+  constructor(store: Pick<MemberStore, 'mayHave'>, clock: Pick<Clock, 'nowMs'>, limit: number) {
     this.#store = store;
     this.#clock = clock;
     this.#limit = limit;

@@ -1,8 +1,8 @@
 /** Serves the tables of a host to clients, and checks that their requests are those of a `TableData`. */
 
 import { NodeStoppedError, NoLeaderError, OutcomeUnknownError } from '../../base/errors.ts';
-import { isName } from '../../member/store-keys.ts';
-import { withoutMark } from '../../member/store-prefix.ts';
+import { isName } from '../../calls/store-keys.ts';
+import { withoutMark } from '../../calls/store-prefix.ts';
 import { checkRequest, invalidRequest, isJson } from '../../member/untrusted-requests.ts';
 import { deletion, put, touch } from '../../store/build-requests.ts';
 import { type ByteString, compareBytes } from '../../store/byte-string.ts';

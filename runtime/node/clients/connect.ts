@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument, requireOptions, type TypesOf, validateOptions } from '../../base/option-checks.ts';
-import { isName, MAX_NAME_BYTES } from '../../member/store-keys.ts';
+import { isName, MAX_NAME_BYTES } from '../../calls/store-keys.ts';
 import { guardedCallback } from '../../raft/node-problem.ts';
 import { MAX_TIMER_MS } from '../../raft/option-ranges.ts';
 import { defaultRequestLimits } from '../../raft/requests/request-limits.ts';

@@ -1,9 +1,9 @@
 /** Lists a key range through a member, and then pulls its changes. The client's `RangeFollower`. */
 
 import { NodeStoppedError } from '../../base/errors.ts';
-import { isTransient, RETRY_MS } from '../../member/named-job.ts';
-import { type FollowerDependencies, PagedFollower } from '../../member/paged-follower.ts';
-import { type SharedStore, throwIfRejected } from '../../member/shared-store.ts';
+import { isTransient, RETRY_MS } from '../../calls/named-job.ts';
+import { type FollowerDependencies, PagedFollower } from '../../calls/paged-follower.ts';
+import { type SharedStore, throwIfRejected } from '../../calls/shared-store.ts';
 import { range } from '../../store/build-requests.ts';
 import { DEFAULT_PAGE_BYTES } from '../../store/page-query.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';

@@ -2,7 +2,7 @@
 
 import { descendsFrom, type History, NO_ID, type Point } from '../../../generated/admission-vocabulary.ts';
 import { formatValue } from '../../base/format-value.ts';
-import { tokenFloorAt } from '../../member/token-floor.ts';
+import { tokenFloorAt } from '../../calls/token-floor.ts';
 
 export { descendsFrom, type History, NO_ID, type Point };
 

@@ -1,6 +1,6 @@
 /** The history of a Raft group is a key of its store, so the log agrees on it, and snapshots include it. */
 
-import { HISTORY_KEY } from '../../member/store-keys.ts';
+import { HISTORY_KEY } from '../../calls/store-keys.ts';
 import { onlyKey, range } from '../../store/build-requests.ts';
 import type { RangeRequest } from '../../store/requests.ts';
 import type { KvResult } from '../../store/results.ts';

@@ -3,8 +3,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
+import { textOfKey } from '../../calls/store-keys.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
-import { textOfKey } from '../../member/store-keys.ts';
 import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../tables/host-tables.ts';
 import type { ShardRange, TableRecord } from '../../tables/table-record.ts';
 import { historyKeepers } from '../data-directory/history-keeper.ts';

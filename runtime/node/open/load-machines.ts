@@ -3,8 +3,8 @@
 import { InvalidOptionsError } from '../../base/errors.ts';
 import { formatThrown } from '../../base/format-value.ts';
 import { kindOf } from '../../base/value-kinds.ts';
+import type { MachineDefinition } from '../../calls/machines/machine-signatures.ts';
 import { isMachine } from '../../member/machines/define-machine.ts';
-import type { MachineDefinition } from '../../member/machines/machine-signatures.ts';
 import type { StateMachine } from '../../raft/state-machine.ts';
 
 /** Rejects with InvalidOptionsError. */

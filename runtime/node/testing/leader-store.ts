@@ -1,11 +1,12 @@
 /** The shared store of a test cluster as a client sees it: it survives the loss of any member. */
 
 import { RaftError } from '../../base/errors.ts';
-import type { CallWindows } from '../../member/call-window.ts';
-import type { MapStore } from '../../member/maps/shared-map.ts';
+import type { CallWindows } from '../../calls/call-window.ts';
+import type { MapStore } from '../../calls/maps/shared-map.ts';
+import type { RangeReader } from '../../calls/paged-follower.ts';
+import { SharedStore } from '../../calls/shared-store.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
-import type { RangeFollower, RangeReader } from '../../member/range-follower.ts';
-import { SharedStore } from '../../member/shared-store.ts';
+import type { RangeFollower } from '../../member/range-follower.ts';
 import type { Clock } from '../../raft/clock/clock.ts';
 import type { KeyRange } from '../../store/requests.ts';
 

@@ -7,7 +7,7 @@ import { NodeStoppedError, NoLeaderError } from '../../base/errors.ts';
 import { formatValue } from '../../base/format-value.ts';
 import { invalidArgument, type TypesOf, validateNumber, validateOptions } from '../../base/option-checks.ts';
 import { commonOptions, definedOptions } from '../../base/passed-options.ts';
-import type { MapStore } from '../../member/maps/shared-map.ts';
+import type { MapStore } from '../../calls/maps/shared-map.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import { filesOf, needsOpenNode } from '../../raft/disk-machine.ts';
 import type { NodeProblem } from '../../raft/node-problem.ts';

@@ -1,10 +1,10 @@
 /** Application thread: the locks of a node that runs in a worker thread. */
 
 import { LockLostError } from '../../base/errors.ts';
-import { abortable, type CallOptions, onAbort } from '../../member/abort.ts';
-import type { CallWindows } from '../../member/call-window.ts';
-import type { LockSnapshot } from '../../member/locks/lock-queues.ts';
-import { checkedRequest, type Lock, type LockOptions, type Locks } from '../../member/locks/locks.ts';
+import { abortable, type CallOptions, onAbort } from '../../calls/abort.ts';
+import type { CallWindows } from '../../calls/call-window.ts';
+import type { LockSnapshot } from '../../calls/locks/lock-queues.ts';
+import { checkedRequest, type Lock, type LockOptions, type Locks } from '../../calls/locks/locks.ts';
 import type { Leadership } from '../../raft/leadership/job-run.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { type MainJobs, resultOf } from './main-jobs.ts';

@@ -1,11 +1,11 @@
 /** Application thread: the proxy for the store behind the maps of a node that runs in a worker thread. */
 
 import { defined } from '../../base/assert.ts';
-import type { Abort } from '../../member/abort.ts';
-import type { CallWindows } from '../../member/call-window.ts';
-import { END_OF_LISTING, type UnreadChange } from '../../member/maps/map-changes.ts';
-import type { MapStore } from '../../member/maps/shared-map.ts';
-import type { RangeReader } from '../../member/range-follower.ts';
+import type { Abort } from '../../calls/abort.ts';
+import type { CallWindows } from '../../calls/call-window.ts';
+import { END_OF_LISTING, type UnreadChange } from '../../calls/maps/map-changes.ts';
+import type { MapStore } from '../../calls/maps/shared-map.ts';
+import type { RangeReader } from '../../calls/paged-follower.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import type { KeyRange, KvCommand, KvQuery } from '../../store/requests.ts';
 import { decodeResult } from '../../store/result-encoding.ts';

@@ -1,7 +1,7 @@
 /** The common interface of the nodes that `openNode` and `openNodeInThread` return. */
 
-import type { Locks } from '../../member/locks/locks.ts';
-import type { NodeWithStore } from '../../member/maps/shared-map.ts';
+import type { Locks } from '../../calls/locks/locks.ts';
+import type { NodeWithStore } from '../../calls/maps/shared-map.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import type { NodeStatus } from '../../raft/node-status.ts';
 import type { NodeTrigger } from '../../raft/raft-node-options.ts';

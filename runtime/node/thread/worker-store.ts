@@ -1,8 +1,8 @@
 /** Node thread: serves the store behind maps to the application thread. */
 
-import { Abort } from '../../member/abort.ts';
-import { MapChanges, sizeOf, type UnreadChange } from '../../member/maps/map-changes.ts';
-import type { SharedStore } from '../../member/shared-store.ts';
+import { Abort } from '../../calls/abort.ts';
+import { MapChanges, sizeOf, type UnreadChange } from '../../calls/maps/map-changes.ts';
+import type { MemberStore } from '../../member/member-store.ts';
 import { decodeCommand, decodeQuery } from '../../store/request-encoding.ts';
 import type { KvCommand, KvQuery } from '../../store/requests.ts';
 import { encodeResult } from '../../store/result-encoding.ts';
@@ -13,11 +13,11 @@ export class StoreRequests {
   readonly #aborts = new Map<number, Abort>();
 
   /** The request was encoded by this process, so decoding cannot fail. */
-  read(store: SharedStore, request: StoreRequest): Promise<Uint8Array> {
+  read(store: MemberStore, request: StoreRequest): Promise<Uint8Array> {
     return this.#run(request, (query, abort) => store.read(decodeQuery(query) as KvQuery, abort));
   }
 
-  change(store: SharedStore, request: StoreRequest): Promise<Uint8Array> {
+  change(store: MemberStore, request: StoreRequest): Promise<Uint8Array> {
     return this.#run(request, (command, abort) => store.change(decodeCommand(command) as KvCommand, abort));
   }
 
@@ -48,7 +48,7 @@ interface Watch {
 export class RangeWatches {
   readonly #watches = new Map<number, Watch>();
 
-  async next(store: SharedStore, { id, range }: FollowedRange): Promise<readonly UnreadChange[] | null> {
+  async next(store: MemberStore, { id, range }: FollowedRange): Promise<readonly UnreadChange[] | null> {
     const changes = this.#watches.get(id)?.changes ?? this.#open(store, { id, range });
     const batch: UnreadChange[] = [];
     let bytes = 0;
@@ -65,7 +65,7 @@ export class RangeWatches {
     this.#watches.delete(id);
   }
 
-  #open(store: SharedStore, { id, range }: FollowedRange): MapChanges {
+  #open(store: MemberStore, { id, range }: FollowedRange): MapChanges {
     const changes = new MapChanges({ marksListing: true });
     const source = store.follow(range, changes);
     const end = () => {

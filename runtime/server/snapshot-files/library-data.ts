@@ -1,6 +1,6 @@
 /** A snapshot has only etcd's keys. This tells the operator if the node has more. */
 
-import { keysWith } from '../../member/store-keys.ts';
+import { keysWith } from '../../calls/store-keys.ts';
 import { range } from '../../store/build-requests.ts';
 import type { RangeRequest } from '../../store/requests.ts';
 import type { KvResult } from '../../store/results.ts';

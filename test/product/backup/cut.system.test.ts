@@ -1,9 +1,9 @@
 /** If a backup has a write, it has every write that was acknowledged before that one began. */
 
 import { expect, it, vi } from 'vitest';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { MAX_PAUSE_MS } from '../../../runtime/groups/write-pause.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp, streamBackup } from '../../../runtime/node/backup/back-up.ts';
 import { saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { restoreTable } from '../../../runtime/node/backup/restore-table.ts';

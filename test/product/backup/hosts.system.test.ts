@@ -3,10 +3,10 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { connect, openTable as openRemoteTable } from '../../../runtime/entry-points/client.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp, streamBackup } from '../../../runtime/node/backup/back-up.ts';
 import { saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';

@@ -3,8 +3,8 @@
 import { copyFileSync, lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { backUpTable } from '../../../runtime/node/backup/back-up-table.ts';
 import { writeBackup } from '../../../runtime/node/backup/backup-file.ts';

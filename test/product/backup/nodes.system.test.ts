@@ -3,8 +3,8 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';

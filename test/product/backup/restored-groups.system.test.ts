@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { defined } from '../../../runtime/base/assert.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';

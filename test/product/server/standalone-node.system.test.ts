@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';

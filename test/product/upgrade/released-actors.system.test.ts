@@ -13,9 +13,9 @@ import {
   sendTo,
 } from 'xstate';
 import { Reference } from '../../../runtime/actors/reference.ts';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
 import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
 import { defineMachine, map } from '../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
 import { openNode } from '../../../runtime/node/open/open-node.ts';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import { DAY_MS, startCluster, startWorker } from '../../runtime/actors/opened-actors.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { forStore } from '../../../runtime/member/store-prefix.ts';
+import { forStore } from '../../../runtime/calls/store-prefix.ts';
 import { encodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
 import { put } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';

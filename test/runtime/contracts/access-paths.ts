@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { actorStore } from '../../../runtime/actors/store.ts';
-import type { Locks } from '../../../runtime/member/locks/locks.ts';
-import type { NodeWithStore } from '../../../runtime/member/maps/shared-map.ts';
-import type { NamedJobOptions } from '../../../runtime/member/named-job.ts';
+import type { Locks } from '../../../runtime/calls/locks/locks.ts';
+import type { NodeWithStore } from '../../../runtime/calls/maps/shared-map.ts';
+import type { NamedJobOptions } from '../../../runtime/calls/named-job.ts';
 import { connect } from '../../../runtime/node/clients/connect.ts';
 import { openHost } from '../../../runtime/node/open/hosts/open-host.ts';
 import { openNode } from '../../../runtime/node/open/open-node.ts';

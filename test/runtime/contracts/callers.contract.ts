@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
 import { eventually } from '../../product/server/eventually.ts';
 import { type Deployment, endOf, heldJob } from './access-paths.ts';

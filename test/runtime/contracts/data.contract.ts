@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { CommandRefusedError, RequestTooLargeError, StoreFullError } from '../../../runtime/base/errors.ts';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { inventory } from '../member/machines/inventory.ts';
 import { type Deployment, endOf, invalid, type Process, QUOTA_BYTES } from './access-paths.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { LockLostError } from '../../../runtime/base/errors.ts';
-import type { Lock } from '../../../runtime/member/locks/locks.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import type { Lock } from '../../../runtime/calls/locks/locks.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { Leadership } from '../../../runtime/raft/leadership/job-run.ts';
 import { eventually } from '../../product/server/eventually.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { NoLeaderError } from '../../../runtime/base/errors.ts';
-import type { Lock } from '../../../runtime/member/locks/locks.ts';
+import type { Lock } from '../../../runtime/calls/locks/locks.ts';
 import type { Leadership } from '../../../runtime/raft/leadership/job-run.ts';
 import { eventually } from '../../product/server/eventually.ts';
 import { type Deployment, endOf, heldJob, invalid, MIN_TTL_MS, untilPending } from './access-paths.ts';

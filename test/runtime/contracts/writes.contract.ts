@@ -3,9 +3,9 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
 import { Actors, openActors } from '../../../runtime/actors/actors.ts';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
+import { openMap, SharedMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
-import { openMap, SharedMap } from '../../../runtime/member/maps/shared-map.ts';
 import { openTable as openRemoteTable, type RaftClient } from '../../../runtime/node/clients/raft-client.ts';
 import { HostedNode } from '../../../runtime/node/thread/main-node.ts';
 import { ClientSession, openSession } from '../../../runtime/raft/sessions/client-session.ts';

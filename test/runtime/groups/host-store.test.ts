@@ -1,7 +1,7 @@
 /** Unlike that of a node, the store of a host opens late, and gets its limits from the host. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { VirtualHosts } from './virtual-hosts.ts';
 
 it('a host that was closed before it opened its store refuses calls', async () => {

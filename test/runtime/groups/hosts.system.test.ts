@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { hostMetrics } from '../../../runtime/node/metrics/host-metrics.ts';
 import { eventually } from '../../product/server/eventually.ts';

@@ -3,8 +3,8 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { absencesOf, listDueGroups } from '../../../runtime/node/backup/host-data.ts';

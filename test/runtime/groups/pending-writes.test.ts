@@ -1,7 +1,7 @@
 /** A job waits for the writes of its whole host, and the close of one group only for its own. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { VirtualHosts } from './virtual-hosts.ts';
 

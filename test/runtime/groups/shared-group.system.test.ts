@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { isMajority, type NodeId } from '../../../generated/vocabulary.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { DIRECTORY, SHARED_GROUP } from '../../../runtime/groups/raft-host.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { DamagedStorageError } from '../../../runtime/raft/storage/storage-errors.ts';
 import { removeHost, retireHost } from '../../../runtime/tables/host-operations.ts';

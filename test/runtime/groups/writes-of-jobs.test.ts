@@ -2,8 +2,8 @@
 
 import { EventEmitter, once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { counter } from '../node/clients/client-cluster.ts';
 import { VirtualHosts } from './virtual-hosts.ts';

@@ -1,7 +1,7 @@
 /** The metrics of typed commands and queries. */
 
 import { expect, it } from 'vitest';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
 import { nodeMetrics } from '../../../runtime/node/metrics/node-metrics.ts';
 import { ClientCluster } from '../node/clients/client-cluster.ts';
 import { inventory } from './machines/inventory.ts';

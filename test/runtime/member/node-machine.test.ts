@@ -2,9 +2,9 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { keysWith } from '../../../runtime/calls/store-keys.ts';
+import { forMachine, forStore, prefix } from '../../../runtime/calls/store-prefix.ts';
 import { NodeMachine } from '../../../runtime/member/node-machine.ts';
-import { keysWith } from '../../../runtime/member/store-keys.ts';
-import { forMachine, forStore, prefix } from '../../../runtime/member/store-prefix.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import { encodeVersion } from '../../../runtime/raft/machine-version.ts';
 import { encodeCommand } from '../../../runtime/raft/sessions/envelope.ts';

@@ -1,7 +1,7 @@
 /** A store that fills up shows in the status, the metrics and the problems. */
 
 import { expect, it } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { QuotaAlarm } from '../../../runtime/member/quota-alarm.ts';
 import { nodeMetrics } from '../../../runtime/node/metrics/node-metrics.ts';
 import { MachineCluster } from './machines/machine-cluster.ts';

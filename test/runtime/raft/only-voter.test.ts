@@ -1,7 +1,7 @@
 /** A server that no other one can replace, and whose process is too busy to handle its events for a while. */
 
 import { afterEach, expect, it } from 'vitest';
-import type { Lock } from '../../../runtime/member/locks/locks.ts';
+import type { Lock } from '../../../runtime/calls/locks/locks.ts';
 import type { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import type { Leadership } from '../../../runtime/raft/leadership/job-run.ts';
 import { bytesOf, NodeCluster, textOf } from './node-cluster.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { NodeCluster } from './node-cluster.ts';
 import { electedCluster } from './started-cluster.ts';
 

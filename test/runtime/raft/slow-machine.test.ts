@@ -3,7 +3,7 @@
  */
 
 import { afterEach, expect, it, vi } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { absentMachine } from '../../../runtime/raft/absent-machine.ts';
 import type { NodeProblem } from '../../../runtime/raft/node-problem.ts';
 import type { StateMachine } from '../../../runtime/raft/state-machine.ts';

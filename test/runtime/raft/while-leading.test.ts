@@ -1,7 +1,7 @@
 /** Jobs that run on one server at a time. */
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { Leadership } from '../../../runtime/raft/leadership/job-run.ts';
 import type { WhileLeadingOptions } from '../../../runtime/raft/leadership/leader-jobs.ts';
 import { bytesOf, NodeCluster } from './node-cluster.ts';

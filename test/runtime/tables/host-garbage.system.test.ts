@@ -1,7 +1,7 @@
 /** Logs and old values do not fill the quota of a host, and are bounded all the same. */
 
 import { expect, it, onTestFinished } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { put } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';

@@ -2,8 +2,8 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { bytesOfText } from '../../../runtime/calls/store-keys.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { bytesOfText } from '../../../runtime/member/store-keys.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import type { HostReport } from '../../../runtime/tables/planner/cluster-view.ts';
 import { HostMonitor } from '../../../runtime/tables/planner/host-monitor.ts';

@@ -4,7 +4,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../../generated/vocabulary.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { hostMetrics } from '../../../runtime/node/metrics/host-metrics.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../../runtime/tables/table.ts';

@@ -1,7 +1,7 @@
 /** Writers that are faster than a migration are slowed down, and no call fails. */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { SharedStore } from '../../../runtime/member/shared-store.ts';
+import { SharedStore } from '../../../runtime/calls/shared-store.ts';
 import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
 import { SHARD_GROUP_PREFIX } from '../../../runtime/tables/host-tables.ts';
 import { GrowthLimit } from '../../../runtime/tables/shard-load.ts';

@@ -1,9 +1,9 @@
 /** A host runs the directory, the shared group and its replicas, whatever its own program uses. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { openMachine } from '../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { DIRECTORY, type RaftHost, SHARED_GROUP } from '../../../runtime/groups/raft-host.ts';
-import { openMachine } from '../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { GroupStorage } from '../../../runtime/node/storage/shared-log/group-storage.ts';
 import {
   DamagedStorageError,

@@ -1,8 +1,8 @@
 /** Hosts that join a running cluster, and the group behind the locks and maps of all hosts. */
 
 import { describe, expect, it } from 'vitest';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { type RaftHost, SHARED_GROUP } from '../../../runtime/groups/raft-host.ts';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { removeHost, retireHost } from '../../../runtime/tables/host-operations.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { openTable } from '../../../runtime/tables/table.ts';

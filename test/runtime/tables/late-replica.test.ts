@@ -1,7 +1,7 @@
 /** One replica of a shard lags in applying the log while the shard's key range migrates. */
 
 import { expect, it } from 'vitest';
-import { bytesOfText, textOfBytes } from '../../../runtime/member/store-keys.ts';
+import { bytesOfText, textOfBytes } from '../../../runtime/calls/store-keys.ts';
 import type { SlicedWork } from '../../../runtime/raft/state-machine.ts';
 import { deletion, onlyKey, range } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';

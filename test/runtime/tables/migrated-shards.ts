@@ -1,7 +1,7 @@
 /** Shards without a table, for tests of migrations. */
 
-import type { SharedStore } from '../../../runtime/member/shared-store.ts';
-import { bytesOfText } from '../../../runtime/member/store-keys.ts';
+import type { SharedStore } from '../../../runtime/calls/shared-store.ts';
+import { bytesOfText } from '../../../runtime/calls/store-keys.ts';
 import { put, range } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import {

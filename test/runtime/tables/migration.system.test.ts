@@ -2,9 +2,9 @@
 
 import { EventEmitter, once } from 'node:events';
 import { describe, expect, it } from 'vitest';
+import { textOfBytes } from '../../../runtime/calls/store-keys.ts';
+import type { MemberStore } from '../../../runtime/member/member-store.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import type { SharedStore } from '../../../runtime/member/shared-store.ts';
-import { textOfBytes } from '../../../runtime/member/store-keys.ts';
 import { deletion, put } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { migrate } from '../../../runtime/tables/migration.ts';
@@ -16,11 +16,11 @@ import { eventually } from '../../product/server/eventually.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
 import { leading, migrationOf, places, rowsIn, stateOf, write } from './migrated-shards.ts';
 
-function replacingChange(real: SharedStore, change: SharedStore['change']): SharedStore {
+function replacingChange(real: MemberStore, change: MemberStore['change']): MemberStore {
   return replacing(real, { change });
 }
 
-function replacing(real: SharedStore, methods: Partial<SharedStore>): SharedStore {
+function replacing(real: MemberStore, methods: Partial<MemberStore>): MemberStore {
   return new Proxy(real, {
     get: (_, name) => {
       if (name in methods) return Reflect.get(methods, name);
@@ -38,7 +38,7 @@ class EndingLeader {
     this.#changesLeft = changes;
   }
 
-  store(real: SharedStore): SharedStore {
+  store(real: MemberStore): MemberStore {
     return replacingChange(real, async (command) => {
       const answer = await real.change(command);
       this.#changesLeft -= 1;
@@ -52,7 +52,7 @@ const hosts = OpenedHosts.forFile();
 let opened = 0;
 
 /** Two shards. The first one owns the whole key range. */
-async function openParts(): Promise<readonly [SharedStore, SharedStore]> {
+async function openParts(): Promise<readonly [MemberStore, MemberStore]> {
   opened += 2;
   const [[first], [second]] = await Promise.all(
     [opened - 1, opened].map((number) => hosts().group(`part ${number}`)) as [
@@ -60,7 +60,7 @@ async function openParts(): Promise<readonly [SharedStore, SharedStore]> {
       Promise<RaftNode[]>,
     ],
   );
-  const parts = [first?.sharedStore, second?.sharedStore] as [SharedStore, SharedStore];
+  const parts = [first?.sharedStore, second?.sharedStore] as [MemberStore, MemberStore];
   await initializeShard(parts[0], places);
   await initializeShard(parts[1], null);
   return parts;
@@ -114,7 +114,7 @@ it('succeeds if two leaders run it at the same time, while clients write', async
   const written: string[] = [];
   let number = 1;
   // Each attempt fences the other leader's, until the former leader learns that it was deposed.
-  const until = async (source: SharedStore, target: SharedStore, attempts = Number.POSITIVE_INFINITY) => {
+  const until = async (source: MemberStore, target: MemberStore, attempts = Number.POSITIVE_INFINITY) => {
     for (let left = attempts; left > 0; left -= 1)
       if (await migrate({ migration: migrationOf(number), source, target, ...leading })) return;
   };
@@ -171,7 +171,7 @@ it('is not disturbed by a former leader that was paused while copying', async ()
   expect([await rowsIn(source), await rowsIn(target)]).toEqual([[], rows.slice(0, -1)]);
 });
 
-async function writeRows(store: SharedStore, rows: readonly (readonly [place: string, bytes: number])[]) {
+async function writeRows(store: MemberStore, rows: readonly (readonly [place: string, bytes: number])[]) {
   for (let at = 0; at < rows.length; at += 100) {
     const puts = rows
       .slice(at, at + 100)
@@ -190,7 +190,7 @@ it('blocks writers for only one command on each shard', async () => {
   /** The commands since the source was asked to seal. */
   const commands: string[] = [];
   const deleted: number[] = [];
-  const noting = (name: string, store: SharedStore) =>
+  const noting = (name: string, store: MemberStore) =>
     replacingChange(store, async (command) => {
       const [first] = command.kind === 'txn' ? command.success : [];
       const isSeal = name === 'source' && first?.kind === 'put' && textOfBytes(first.value) === sealed;
@@ -271,7 +271,7 @@ it('needs no extra read if the local replica knows that the target owns the rang
 
 it('keeps the range of a merge target that has not initialized itself yet', async () => {
   const [source] = await openParts();
-  const target = (await hosts().group('uninitialized'))[0]?.sharedStore as SharedStore;
+  const target = (await hosts().group('uninitialized'))[0]?.sharedStore as MemberStore;
   const targetRange = { start: '' as ByteString, end: places.start };
 
   expect(await migrate({ ...leading, migration: migrationOf(1), source, target, targetRange })).toBe(true);

@@ -1,6 +1,6 @@
 /** A table without servers, whose shards advise the planner on a clock that the test controls. */
 
-import type { SharedStore } from '../../../runtime/member/shared-store.ts';
+import type { MemberStore } from '../../../runtime/member/member-store.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { ShardAdvisor } from '../../../runtime/tables/shard-advice.ts';
 import { rowKey } from '../../../runtime/tables/shard-state.ts';
@@ -74,7 +74,7 @@ export class PlannedTable {
         .map(rowKey);
     const store = { local: { dataBytes: 0, writeCount: 0 }, latestKeys };
     const writes = this.#writes.get(members[0] as string) as Map<number, number>;
-    const advisor = new ShardAdvisor(id, store as unknown as SharedStore, writes);
+    const advisor = new ShardAdvisor(id, store as unknown as MemberStore, writes);
     const leader: Leader = { advisor, store, latest: [] };
     this.#leaders.set(id, leader);
     return leader;

@@ -2,7 +2,8 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { RequestTimeoutError } from '../../../runtime/base/errors.ts';
-import type { SharedStore } from '../../../runtime/member/shared-store.ts';
+import type { SharedStore } from '../../../runtime/calls/shared-store.ts';
+import type { MemberStore } from '../../../runtime/member/member-store.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { ShardLoad } from '../../../runtime/tables/shard-load.ts';
@@ -30,11 +31,11 @@ it.each([
 ])('%i rows that are set at once take %i entries', async (count, entries) => {
   const { table, shard, all, valuesOf } = await openedTable();
   const keys = keysUpTo(count);
-  const before = shard.store.revision;
+  const before = (shard.store as MemberStore).revision;
 
   await all(keys.map((key, at) => table.set(key, at)));
 
-  expect(shard.store.revision - before).toBe(entries);
+  expect((shard.store as MemberStore).revision - before).toBe(entries);
   expect(await valuesOf(keys)).toEqual(keys.map((_, at) => at));
 });
 
@@ -54,11 +55,11 @@ it('reads wait in their process too', async () => {
 
 it('large rows take an entry each', async () => {
   const { table, shard, all } = await openedTable();
-  const before = shard.store.revision;
+  const before = (shard.store as MemberStore).revision;
 
   await all(keysUpTo(3).map((key) => table.set(key, 'x'.repeat(5000))));
 
-  expect(shard.store.revision - before).toBe(3);
+  expect((shard.store as MemberStore).revision - before).toBe(3);
 });
 
 it('each change of a burst has its own result, and those of one key keep their order', async () => {
@@ -160,7 +161,7 @@ it('a delayed write is overtaken neither through another handle, nor by a change
 
 it('the writes that wait for one key are merged, and each deletion has its own result', async () => {
   const { table, shard, all, valuesOf } = await openedTable();
-  const before = shard.store.revision;
+  const before = (shard.store as MemberStore).revision;
   const values = [1, null, null, 2, 3, null, null, 4];
 
   const results = await all<unknown>(
@@ -168,7 +169,7 @@ it('the writes that wait for one key are merged, and each deletion has its own r
   );
 
   expect(results.filter((result) => result !== undefined)).toEqual([true, false, true, false]);
-  expect(shard.store.revision - before).toBe(3);
+  expect((shard.store as MemberStore).revision - before).toBe(3);
   expect(await valuesOf(['a'])).toEqual([4]);
 });
 

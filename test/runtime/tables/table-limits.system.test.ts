@@ -1,7 +1,8 @@
 /** Tables with awkward keys, and at their limits. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { revisionOf, SharedStore } from '../../../runtime/member/shared-store.ts';
+import { revisionOf, SharedStore } from '../../../runtime/calls/shared-store.ts';
+import type { MemberStore } from '../../../runtime/member/member-store.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { readState } from '../../../runtime/tables/shard-state.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
@@ -145,7 +146,7 @@ describe('a table with one replica', () => {
     const letters = [];
     for await (const { value } of scan) letters.push(value[0]);
     expect(letters.join('')).toBe('o'.repeat(699));
-    await expect.poll(() => store.bytes).toBeLessThan(200_000);
+    await expect.poll(() => (store as MemberStore).bytes).toBeLessThan(200_000);
   });
 
   it('continues a scan whose revision is compacted, and never shows a partial changeAll', async () => {
@@ -160,7 +161,7 @@ describe('a table with one replica', () => {
     await scan.next();
 
     await setBoth('new');
-    const store = readPage.mock.contexts[0] as SharedStore;
+    const store = readPage.mock.contexts[0] as MemberStore;
     await store.attempt({ kind: 'compact', revision: revisionOf(await store.read(readState)) });
 
     const rest = [];

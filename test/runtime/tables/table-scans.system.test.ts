@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KeyValueStore } from '../../../runtime/store/key-value-store.ts';
 import type { EntriesOptions, TableData } from '../../../runtime/tables/table-data.ts';
+import { anyScan, expectedKeys, KEYS } from '../calls/maps/scan-model.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
-import { anyScan, expectedKeys, KEYS } from '../member/maps/scan-model.ts';
 
 async function keysOf(table: TableData<string>, options: EntriesOptions = {}): Promise<string[]> {
   const keys: string[] = [];

@@ -1,7 +1,7 @@
 /** A host that is connected but not ready is named by the status, and does not count towards a quorum. */
 
 import { expect, it } from 'vitest';
-import { openMap } from '../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { removeHost, retireHost } from '../../../runtime/tables/host-operations.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { NoLeaderError } from '../../../runtime/base/errors.ts';
-import { keyOfText } from '../../../runtime/member/store-keys.ts';
+import { keyOfText } from '../../../runtime/calls/store-keys.ts';
 import type { Clock } from '../../../runtime/raft/clock/clock.ts';
 import { PendingWrites } from '../../../runtime/raft/requests/pending-writes.ts';
 import { deletion, ifEqual } from '../../../runtime/store/build-requests.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { lockPrefix, writeValue } from '../../../runtime/member/locks/lock-commands.ts';
-import { bytesOfText, keyOfText, prefixOf } from '../../../runtime/member/store-keys.ts';
-import { forMachine, forStore, prefix } from '../../../runtime/member/store-prefix.ts';
+import { lockPrefix, writeValue } from '../../../runtime/calls/locks/lock-commands.ts';
+import { bytesOfText, keyOfText, prefixOf } from '../../../runtime/calls/store-keys.ts';
+import { forMachine, forStore, prefix } from '../../../runtime/calls/store-prefix.ts';
 import { encodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
 import { deletion, ifUnchanged, put, touch } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';

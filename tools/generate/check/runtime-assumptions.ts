@@ -3,7 +3,7 @@
  * records what it assumes about each chart, and refuses edits that it would ignore.
  */
 
-import { DEFAULT_TTL_MS, lockTimerLengthMs } from '../../../runtime/member/locks/lock-timers.ts';
+import { DEFAULT_TTL_MS, lockTimerLengthMs } from '../../../runtime/calls/locks/lock-timers.ts';
 import type { timerLengthMs } from '../../../spec/timers.ts';
 import { endsChart, listOf } from '../chart.ts';
 import type { ReadChart } from '../read-chart.ts';
@@ -15,7 +15,7 @@ import type { Timing } from './timers.ts';
 const contexts: Readonly<Record<string, { readonly code: string; readonly file: string }>> = {
   server: { code: '({ input }) => bootServerState(input)', file: 'spec/boot.ts' },
   followerProgress: { code: '({ input }) => input', file: 'spec/rules/replication.ts' },
-  lockRequest: { code: '({ input }) => input', file: 'runtime/member/locks/locks.ts' },
+  lockRequest: { code: '({ input }) => input', file: 'runtime/calls/locks/locks.ts' },
   migration: { code: '({ input }) => input', file: 'runtime/tables/migration.ts' },
   admission: { code: '({ input }) => input', file: 'runtime/node/cluster/admission.ts' },
 };

@@ -2,7 +2,7 @@
 
 import type { Configuration } from '../../../generated/vocabulary.ts';
 import { visibleText } from '../../../runtime/base/visible-text.ts';
-import { hasPrefix, isForStore, withoutMark } from '../../../runtime/member/store-prefix.ts';
+import { hasPrefix, isForStore, withoutMark } from '../../../runtime/calls/store-prefix.ts';
 import { decodeCommand } from '../../../runtime/raft/sessions/envelope.ts';
 import { splitCaller } from '../../../runtime/store/auth/caller.ts';
 import { bytesOf } from '../../trace/base64.ts';
@@ -100,7 +100,7 @@ const readableText = (bytes: Uint8Array) => (isText(bytes) ? labelDecoder.decode
 /** Binary formats have lengths and tags, which are control characters other than white space. */
 const isText = (bytes: Uint8Array) => bytes.every((byte) => byte >= 0x20 || [9, 10, 13].includes(byte));
 
-/** runtime/member/store-keys.ts defines the keys: 'lock/3/job/4.23', 'map/5/users/anna'. */
+/** runtime/calls/store-keys.ts defines the keys: 'lock/3/job/4.23', 'map/5/users/anna'. */
 function storeText(bytes: Uint8Array): string {
   const text = printable(bytes);
   const [, kind, length, rest = ''] = /(lock|map)\/(\d+)\/(.*)/.exec(text) ?? [];

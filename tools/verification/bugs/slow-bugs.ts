@@ -7,7 +7,7 @@ import type { KnownBug } from './known-bug.ts';
 const REQUESTS = 'runtime/raft/requests/client-requests.ts';
 const FORWARDER = 'runtime/raft/requests/request-forwarder.ts';
 const FIXED_WINDOW = {
-  path: 'runtime/member/flight-limit.ts',
+  path: 'runtime/calls/flight-limit.ts',
   from: 'const MIN_BYTES = 64 * 1024;',
   to: 'const MIN_BYTES = 4 * 1024 * 1024;',
 };

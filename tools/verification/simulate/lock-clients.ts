@@ -1,7 +1,7 @@
 /** Applications that compete for one lock of `node.locks`, one in each server process. */
 
 import type { Lock, LockMode } from '../../../runtime/entry-points/raftchart.ts';
-import { CHECK_INTERVAL_MS } from '../../../runtime/member/locks/member-locks.ts';
+import { CHECK_INTERVAL_MS } from '../../../runtime/member/member-locks.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import { isExcused } from './excuses.ts';

@@ -4,8 +4,8 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { type MapStore, type NodeWithStore, openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import { DIRECTORY, type RaftHost } from '../../../runtime/groups/raft-host.ts';
-import { type MapStore, type NodeWithStore, openMap } from '../../../runtime/member/maps/shared-map.ts';
 import { NodeMachine } from '../../../runtime/member/node-machine.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';

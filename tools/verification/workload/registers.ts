@@ -1,6 +1,6 @@
 /** Edge-case keys, grouped into registers. */
 
-import { MAX_NAME_BYTES } from '../../../runtime/member/store-keys.ts';
+import { MAX_NAME_BYTES } from '../../../runtime/calls/store-keys.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
 import type { Label } from './store.ts';
 

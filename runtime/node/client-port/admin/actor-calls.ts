@@ -1,10 +1,10 @@
 /** An operator's access to durable actors. The member knows only the name of their typed machine. */
 
 import { invalidArgument } from '../../../base/option-checks.ts';
+import { openMachine } from '../../../calls/machines/open-machine.ts';
+import { keysWith, statePrefix } from '../../../calls/store-keys.ts';
 import { RaftHost } from '../../../groups/raft-host.ts';
-import { openMachine } from '../../../member/machines/open-machine.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
-import { keysWith, statePrefix } from '../../../member/store-keys.ts';
 import { range } from '../../../store/build-requests.ts';
 import type { ActorStoreCall } from '../../clients/admin-protocol.ts';
 

@@ -2,11 +2,11 @@
 
 import { formatValue } from '../../../base/format-value.ts';
 import { invalidArgument } from '../../../base/option-checks.ts';
+import { SharedMap } from '../../../calls/maps/shared-map.ts';
+import { throwIfRejected } from '../../../calls/shared-store.ts';
+import { keysWith, prefixOf, textOfKey } from '../../../calls/store-keys.ts';
 import { RaftHost } from '../../../groups/raft-host.ts';
-import { SharedMap } from '../../../member/maps/shared-map.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
-import { throwIfRejected } from '../../../member/shared-store.ts';
-import { keysWith, prefixOf, textOfKey } from '../../../member/store-keys.ts';
 import { range } from '../../../store/build-requests.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import type { KeyRange } from '../../../store/requests.ts';

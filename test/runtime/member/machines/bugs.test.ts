@@ -1,8 +1,8 @@
 /** What a member reports when a command or query has a bug. */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
 import { defineMachine } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import { warnOfProblem } from '../../../../runtime/node/transport/default-callbacks.ts';
 import { MachineCluster } from './machine-cluster.ts';
 

@@ -1,8 +1,8 @@
 /** Commands from a plain CommonJS file, which ignores an assignment to a frozen object without an error. */
 
 import { describe, expect, it } from 'vitest';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import { ReadValues } from '../../../../runtime/member/machines/read-values.ts';
 import { MachineCluster } from './machine-cluster.ts';
 

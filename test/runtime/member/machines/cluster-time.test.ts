@@ -2,9 +2,9 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { NoRoomError } from '../../../../runtime/base/errors.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
 import { REQUEST } from '../../../../runtime/member/machines/clock-poll-keys.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const YEAR_MS = 365 * 86_400_000;

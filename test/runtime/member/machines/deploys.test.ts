@@ -2,10 +2,10 @@
 
 import { randomUUID } from 'node:crypto';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import type { StateMap } from '../../../../runtime/calls/machines/machine-signatures.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import type { StateMap } from '../../../../runtime/member/machines/state-draft.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { type TestCluster, testCluster } from '../../../../runtime/node/testing/test-cluster.ts';
 
 type Pay = (state: { readonly paid: StateMap<number | string> }, cents: number) => number | string;

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { CommandRefusedError } from '../../../../runtime/base/errors.ts';
+import type { StateMap } from '../../../../runtime/calls/machines/machine-signatures.ts';
 import { defineMachine, handlersOf, map } from '../../../../runtime/member/machines/define-machine.ts';
-import type { StateMap } from '../../../../runtime/member/machines/state-draft.ts';
 import { inventory } from './inventory.ts';
 
 const pears = () => ({ stock: new Map([['pear', 3]]), holds: new Map() });

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { StoreFullError } from '../../../../runtime/base/errors.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 const QUOTA_BYTES = 64 * 1024;

@@ -1,10 +1,10 @@
 /** The leader runs commands on its pending changes, and the log carries their effects. */
 
 import { describe, expect, it } from 'vitest';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { keyOfText, keysWith } from '../../../../runtime/calls/store-keys.ts';
+import { forStore } from '../../../../runtime/calls/store-prefix.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import { keyOfText, keysWith } from '../../../../runtime/member/store-keys.ts';
-import { forStore } from '../../../../runtime/member/store-prefix.ts';
 import type { RaftNodeOptions } from '../../../../runtime/raft/raft-node-options.ts';
 import { openSession } from '../../../../runtime/raft/sessions/client-session.ts';
 import { encodeCommand } from '../../../../runtime/raft/sessions/envelope.ts';

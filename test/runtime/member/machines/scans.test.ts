@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { StateMap } from '../../../../runtime/calls/machines/machine-signatures.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import type { EntryRange } from '../../../../runtime/calls/store-keys.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import type { StateMap } from '../../../../runtime/member/machines/state-draft.ts';
-import type { EntryRange } from '../../../../runtime/member/store-keys.ts';
 import { OrderedKeys } from '../../../../runtime/store/ordered-keys.ts';
-import { anyScan, expectedKeys, KEYS } from '../maps/scan-model.ts';
+import { anyScan, expectedKeys, KEYS } from '../../calls/maps/scan-model.ts';
 import { MachineCluster } from './machine-cluster.ts';
 
 type Step = { set: string[] } | { delete: EntryRange } | { scan: EntryRange };

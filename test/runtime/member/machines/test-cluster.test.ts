@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { type TestClusterOptions, testCluster } from '../../../../runtime/node/testing/test-cluster.ts';
 
 async function start(options?: TestClusterOptions) {

@@ -2,9 +2,9 @@
 
 import { expectTypeOf, it } from 'vitest';
 import { z } from 'zod';
+import type { OpenedMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import type { Json } from '../../../../runtime/calls/machines/plain-json.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import type { OpenedMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import type { Json } from '../../../../runtime/member/machines/plain-json.ts';
 import type { inventory } from './inventory.ts';
 
 type Opened = OpenedMachine<typeof inventory>;

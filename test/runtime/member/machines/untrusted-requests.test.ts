@@ -3,11 +3,11 @@
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { RaftError } from '../../../../runtime/base/errors.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
-import { SharedStore } from '../../../../runtime/member/shared-store.ts';
-import { bytesOfText, keyOfText, keysWith, statePrefix } from '../../../../runtime/member/store-keys.ts';
-import { forStore } from '../../../../runtime/member/store-prefix.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
+import { SharedStore } from '../../../../runtime/calls/shared-store.ts';
+import { bytesOfText, keyOfText, keysWith, statePrefix } from '../../../../runtime/calls/store-keys.ts';
+import { forStore } from '../../../../runtime/calls/store-prefix.ts';
 import { checkSharedRequest } from '../../../../runtime/member/untrusted-requests.ts';
 import { testCluster } from '../../../../runtime/node/testing/test-cluster.ts';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
@@ -43,7 +43,12 @@ async function connect() {
     propose: (command) => relay('command', sent[sent.push(command) - 1] as Uint8Array),
     read: (query) => relay('query', query),
   });
-  return { cluster, relay, sent, sharedStore };
+  return {
+    cluster,
+    relay,
+    sent,
+    sharedStore: Object.assign(sharedStore, { follow: member.follow.bind(member) }),
+  };
 }
 
 it.each<[string, KvRequest]>([

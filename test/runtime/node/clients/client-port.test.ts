@@ -1,10 +1,10 @@
 /** The client port admits only clients with a secret, and limits each of them. */
 
 import { describe, expect, it } from 'vitest';
+import { joinCommand, requestKey } from '../../../../runtime/calls/locks/lock-commands.ts';
+import { keysWith } from '../../../../runtime/calls/store-keys.ts';
+import { forStore } from '../../../../runtime/calls/store-prefix.ts';
 import { AccessDeniedError, openMap, QueueFullError } from '../../../../runtime/entry-points/client.ts';
-import { joinCommand, requestKey } from '../../../../runtime/member/locks/lock-commands.ts';
-import { keysWith } from '../../../../runtime/member/store-keys.ts';
-import { forStore } from '../../../../runtime/member/store-prefix.ts';
 import { fromJson } from '../../../../runtime/node/base/json.ts';
 import { encodeHeader, ownerTagOf } from '../../../../runtime/node/clients/protocol.ts';
 import { encodeCommand } from '../../../../runtime/raft/sessions/envelope.ts';

@@ -1,6 +1,8 @@
 /** Clients of hosts, with real sockets. Leaders can change at any time, so all calls are idempotent. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { encode } from '../../../../runtime/calls/maps/map-values.ts';
+import { forStore } from '../../../../runtime/calls/store-prefix.ts';
 import {
   connect,
   openMachine,
@@ -9,8 +11,6 @@ import {
   TableDroppedError,
 } from '../../../../runtime/entry-points/client.ts';
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
-import { encode } from '../../../../runtime/member/maps/map-values.ts';
-import { forStore } from '../../../../runtime/member/store-prefix.ts';
 import { restoreTable } from '../../../../runtime/node/backup/restore-table.ts';
 import { TableRelay } from '../../../../runtime/node/client-port/table-relay.ts';
 import type { ClusterLink } from '../../../../runtime/node/clients/cluster-link.ts';

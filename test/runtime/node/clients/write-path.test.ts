@@ -1,7 +1,7 @@
 /** When a write is sent again, how long it waits, and what waits for it. */
 
 import { describe, expect, it } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { openSession } from '../../../../runtime/raft/sessions/client-session.ts';
 import { echoMachine } from '../../contracts/echo-machine.ts';
 import { ClientCluster, untilAborted } from './client-cluster.ts';

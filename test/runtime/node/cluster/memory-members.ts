@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { openMap, type SharedMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
-import { openMap, type SharedMap } from '../../../../runtime/member/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { openHostIn } from '../../../../runtime/node/open/hosts/open-host.ts';
 import { type OpenNodeOptions, openNodeIn } from '../../../../runtime/node/open/open-node.ts';

@@ -1,7 +1,7 @@
 /** When a leader hands over for a save, and when it does not. A tick is a millisecond. */
 
 import { expect, it } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { ADD, SavedCounter } from './saved-counter.ts';
 import { beforeTransfer, cluster, FILE_BYTES, MAX_UNSAVED } from './saving-cluster.ts';

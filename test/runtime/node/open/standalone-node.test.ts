@@ -2,7 +2,7 @@
 
 import { Server, Socket } from 'node:net';
 import { expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
 import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open/open-node.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { inventory } from '../../member/machines/inventory.ts';

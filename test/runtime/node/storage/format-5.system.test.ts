@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defined } from '../../../../runtime/base/assert.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import type { TableOptions } from '../../../../runtime/tables/create-table.ts';

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { restoreTable } from '../../../../runtime/node/backup/restore-table.ts';
 import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
 import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open/open-node.ts';

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
 import { defined } from '../../../../runtime/base/assert.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { actorStore, openActors } from '../../../../runtime/entry-points/actors.ts';
 import {
   onDisk,
@@ -14,8 +16,6 @@ import {
   SessionMachine,
 } from '../../../../runtime/entry-points/node.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
 import { historyKeepers } from '../../../../runtime/node/data-directory/history-keeper.ts';

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { Journal, proposeOnce, readText } from '../../../product/server/opened-nodes.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CallWindows } from '../../../../runtime/member/call-window.ts';
+import { CallWindows } from '../../../../runtime/calls/call-window.ts';
 import { systemClock } from '../../../../runtime/node/system/system-clock.ts';
 import { JobTimes } from '../../../../runtime/node/thread/job-times.ts';
 import { MainJobs } from '../../../../runtime/node/thread/main-jobs.ts';

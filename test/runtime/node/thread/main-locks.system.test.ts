@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, it } from 'vitest';
 import { LockLostError, NoLeaderError } from '../../../../runtime/base/errors.ts';
-import type { Lock } from '../../../../runtime/member/locks/locks.ts';
+import type { Lock } from '../../../../runtime/calls/locks/locks.ts';
 import type { HostedNode } from '../../../../runtime/node/thread/main-node.ts';
 import { eventually } from '../../../product/server/eventually.ts';
 import { ThreadNodes } from './thread-nodes.ts';

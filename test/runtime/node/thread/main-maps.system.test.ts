@@ -1,7 +1,7 @@
 /** Maps of nodes that run in other threads. */
 
 import { expect, it } from 'vitest';
-import { type MapChange, openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { type MapChange, openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { eventually } from '../../../product/server/eventually.ts';
 import { ThreadNodes } from './thread-nodes.ts';
 

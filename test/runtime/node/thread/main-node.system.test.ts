@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { clusterIdOf } from '../../../../runtime/node/cluster/cluster-id.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { systemEnvironment } from '../../../../runtime/node/system/system-environment.ts';

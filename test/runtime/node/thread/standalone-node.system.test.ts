@@ -2,7 +2,7 @@
 
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { openNodeWith } from '../../../../runtime/node/thread/open-node-in-thread.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { NODE_THREAD } from './thread-nodes.ts';

@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 import { defined } from '../../../../runtime/base/assert.ts';
-import type { Lock } from '../../../../runtime/member/locks/locks.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import type { Lock } from '../../../../runtime/calls/locks/locks.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
+import { forStore } from '../../../../runtime/calls/store-prefix.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
-import { forStore } from '../../../../runtime/member/store-prefix.ts';
 import { defaultCompactionLimits } from '../../../../runtime/raft/raft-node-options.ts';
 import { encodeCommand } from '../../../../runtime/raft/sessions/envelope.ts';
 import { put } from '../../../../runtime/store/build-requests.ts';

@@ -1,10 +1,10 @@
 /** The limit on the results that the sessions of the shared store cache. */
 
 import { expect, it } from 'vitest';
+import { keyOfText } from '../../../../runtime/calls/store-keys.ts';
+import { forStore } from '../../../../runtime/calls/store-prefix.ts';
 import { defineMachine, handlersOf } from '../../../../runtime/member/machines/define-machine.ts';
 import { NodeMachine } from '../../../../runtime/member/node-machine.ts';
-import { keyOfText } from '../../../../runtime/member/store-keys.ts';
-import { forStore } from '../../../../runtime/member/store-prefix.ts';
 import { absentMachine } from '../../../../runtime/raft/absent-machine.ts';
 import { VirtualClock } from '../../../../runtime/raft/clock/virtual-clock.ts';
 import { decodeSessionResponse, encodeCommand } from '../../../../runtime/raft/sessions/envelope.ts';

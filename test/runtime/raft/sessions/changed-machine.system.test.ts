@@ -3,7 +3,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import type { NodeProblem } from '../../../../runtime/raft/node-problem.ts';

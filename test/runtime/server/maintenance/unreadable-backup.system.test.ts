@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
 import { expect, it } from 'vitest';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { Maintenance } from '../../../../runtime/server/api/protocol/rpc_pb.ts';

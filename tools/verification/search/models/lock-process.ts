@@ -1,6 +1,6 @@
 /**
  * A process that requests a lock again and again. It runs the lock request chart, and performs its effects as
- * runtime/member/locks/locks.ts does.
+ * runtime/calls/locks/locks.ts does.
  */
 
 import { delays } from '../../../../generated/delays.ts';

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ReadonlyStateMap } from '../../../../runtime/member/machines/state-draft.ts';
+import type { ReadonlyStateMap } from '../../../../runtime/calls/machines/machine-signatures.ts';
 import type { World } from '../world.ts';
 
 /** One execution of a command's function. */

@@ -1,8 +1,8 @@
 /** Clients that append to a ledger under a lock, and the nightly job that backs it up. */
 
 import { resolve } from 'node:path';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { RaftHost } from '../../../../runtime/groups/raft-host.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { saveBackup } from '../../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../../runtime/node/backup/backup-file.ts';

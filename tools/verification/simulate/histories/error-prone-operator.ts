@@ -1,6 +1,6 @@
 /** An operator who founds, grows, repairs and restores a cluster, and slips at each step of the runbooks. */
 
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { AdminStatus } from '../../../../runtime/node/client-port/admin/admin-status.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import { type ClientProgram, PORTS } from '../hosts/client-program.ts';

@@ -1,6 +1,6 @@
 /** Clients that use locks, `whileLeading` and maps, rarely enough for their groups to quiesce in between. */
 
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { HostProgram } from './host-program.ts';

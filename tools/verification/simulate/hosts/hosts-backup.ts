@@ -1,8 +1,8 @@
 /** Applies `RestoreCheck` to every group, and compares the restored table with its history. */
 
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { labelOf } from '../../../../runtime/node/backup/backup-headers.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';

@@ -1,8 +1,8 @@
 /** The jobs of one lock or leadership, through any way in. Some end with writes that they do not await. */
 
-import type { Locks } from '../../../../runtime/member/locks/locks.ts';
-import { type NodeWithStore, openMap } from '../../../../runtime/member/maps/shared-map.ts';
-import type { NamedJobOptions } from '../../../../runtime/member/named-job.ts';
+import type { Locks } from '../../../../runtime/calls/locks/locks.ts';
+import { type NodeWithStore, openMap } from '../../../../runtime/calls/maps/shared-map.ts';
+import type { NamedJobOptions } from '../../../../runtime/calls/named-job.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { Leadership } from '../../../../runtime/raft/leadership/job-run.ts';
 import type { LeaderJob } from '../../../../runtime/raft/leadership/leader-jobs.ts';

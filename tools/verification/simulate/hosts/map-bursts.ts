@@ -1,6 +1,6 @@
 /** Overlapping writes of every kind to one key of a map, checked against "The order of writes" in maps.md. */
 
-import type { SharedMap } from '../../../../runtime/member/maps/shared-map.ts';
+import type { SharedMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';
 import type { Program } from './calling-program.ts';
 

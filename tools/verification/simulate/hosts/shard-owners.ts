@@ -3,8 +3,8 @@
  * so it knows the shard's state before any server acts on it.
  */
 
+import { keysWith } from '../../../../runtime/calls/store-keys.ts';
 import { NodeMachine } from '../../../../runtime/member/node-machine.ts';
-import { keysWith } from '../../../../runtime/member/store-keys.ts';
 import { absentMachine } from '../../../../runtime/raft/absent-machine.ts';
 import { onlyKey, range } from '../../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';

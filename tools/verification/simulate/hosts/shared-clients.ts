@@ -1,6 +1,6 @@
 /** Uses the locks, maps and watches that a whole cluster shares, from members and from a client. */
 
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';

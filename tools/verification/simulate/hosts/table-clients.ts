@@ -1,6 +1,6 @@
 /** Runs the register workload on the table in simulated time, while an operator migrates shards. */
 
-import { MAX_NAME_BYTES } from '../../../../runtime/member/store-keys.ts';
+import { MAX_NAME_BYTES } from '../../../../runtime/calls/store-keys.ts';
 import { defaultRequestLimits } from '../../../../runtime/raft/requests/request-limits.ts';
 import { DEFAULT_PAGE_BYTES } from '../../../../runtime/store/page-query.ts';
 import { MigrationCancelledError } from '../../../../runtime/tables/manual-migration.ts';

@@ -1,7 +1,7 @@
 /** Writes to the list and to a map, takes backups, and checks the replicas against what was acknowledged. */
 
 import { defined } from '../../../../runtime/base/assert.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import { type ClientSession, openSession } from '../../../../runtime/raft/sessions/client-session.ts';

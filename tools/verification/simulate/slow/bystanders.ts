@@ -1,7 +1,7 @@
 /** Processes that hold locks while others import. None may lose one, however far its member lags. */
 
 import { defined } from '../../../../runtime/base/assert.ts';
-import type { LockJob } from '../../../../runtime/member/locks/locks.ts';
+import type { LockJob } from '../../../../runtime/calls/locks/locks.ts';
 import type { SimulatedHost } from '../hosts/simulated-host.ts';
 
 export class Bystanders {

@@ -1,8 +1,8 @@
 /** Many processes import at once. Their writes must succeed, and must not cross the links again and again. */
 
-import { type NodeWithStore, openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { type NodeWithStore, openMap } from '../../../../runtime/calls/maps/shared-map.ts';
+import { SharedStore } from '../../../../runtime/calls/shared-store.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
-import { SharedStore } from '../../../../runtime/member/shared-store.ts';
 import type { HostProgram } from '../hosts/host-program.ts';
 import type { HostDependencies, SimulatedHost } from '../hosts/simulated-host.ts';
 import type { WatchedGroup } from '../hosts/watched-groups.ts';
@@ -43,11 +43,12 @@ export class ManyWriters {
   /** The writer has a session and a window of its own, like a client with a fast link to this member. */
   #write(program: HostProgram, { writerCount }: SlowPlan): void {
     const member = this.#nodeOf(program).sharedStore;
-    const sharedStore = new SharedStore({
+    const store = new SharedStore({
       clock: program.environment.clock,
       propose: (command) => member.relay('command', command),
       read: (query) => member.relay('query', query),
     });
+    const sharedStore = Object.assign(store, { follow: member.follow.bind(member) });
     const value = 'x'.repeat(IMPORT.valueBytes);
     for (let left = IMPORT.values / writerCount; left > 0; left -= 1)
       void program.call('import', async () => {

@@ -2,9 +2,9 @@
 
 import { defined } from '../../../../runtime/base/assert.ts';
 import { RequestTimeoutError } from '../../../../runtime/base/errors.ts';
+import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
+import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { MachineStore } from '../../../../runtime/member/machines/machine-store.ts';
-import { openMachine } from '../../../../runtime/member/machines/open-machine.ts';
-import { openMap } from '../../../../runtime/member/maps/shared-map.ts';
 import { defaultRequestLimits, MAX_TIMEOUTS } from '../../../../runtime/raft/requests/request-limits.ts';
 import { isLeader } from '../../../../spec/properties/cluster-view.ts';
 import type { SeededRandom } from '../../../lib/seeded-random.ts';

@@ -1,6 +1,6 @@
 /** With a majority running, everything serves, and has all keys that were acknowledged. */
 
-import { type NodeWithStore, openMap } from '../../../../runtime/member/maps/shared-map.ts';
+import { type NodeWithStore, openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
 import type { DataSet, Group } from './data-set.ts';

@@ -6,6 +6,7 @@ import {
   StoreFullError,
   UnsupportedVersionError,
 } from '../../../../runtime/base/errors.ts';
+import { isTransient } from '../../../../runtime/calls/named-job.ts';
 import {
   connect,
   type Leadership,
@@ -15,7 +16,6 @@ import {
   openMap,
   RaftError,
 } from '../../../../runtime/entry-points/client.ts';
-import { isTransient } from '../../../../runtime/member/named-job.ts';
 import { report, serve, workerOptions } from '../worker-side.ts';
 import type { ClientReport } from './client-history.ts';
 import type { Ledger } from './ledger.ts';

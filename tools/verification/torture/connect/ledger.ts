@@ -2,8 +2,8 @@
 
 import { equal } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import type { StateMap } from '../../../../runtime/calls/machines/machine-signatures.ts';
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
-import type { StateMap } from '../../../../runtime/member/machines/state-draft.ts';
 
 /** The result of a command. */
 export interface Receipt {

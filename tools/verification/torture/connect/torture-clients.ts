@@ -4,8 +4,8 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { isTransient } from '../../../../runtime/calls/named-job.ts';
 import { connect, openMachine, openMap } from '../../../../runtime/entry-points/client.ts';
-import { isTransient } from '../../../../runtime/member/named-job.ts';
 import { replaceBackup } from '../../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
 import { askCluster } from '../../../../runtime/node/clients/admin-client.ts';

@@ -1,0 +1,44 @@
+/** Checks the names of a machine and its maps, because a misspelled one would look like an empty map. */
+
+import { invalidArgument } from '../../base/option-checks.ts';
+import { call } from '../../store/build-requests.ts';
+import type { CallRequest } from '../../store/requests.ts';
+import type { KvResult } from '../../store/results.ts';
+import { bytesOfText, keyOfText } from '../store-keys.ts';
+import { decodePlain } from './plain-json.ts';
+
+/** No query can have this name, because the full name of a query contains a dot. */
+export const MAPS_QUERY = keyOfText('raftchart/maps');
+
+/** Resolves with undefined in an outage, and if the member runs the previous release. */
+export async function askForMaps(
+  store: { read(query: CallRequest): Promise<KvResult> },
+  machine: string,
+): Promise<readonly string[] | undefined> {
+  const response = await store.read(call(MAPS_QUERY, bytesOfText(machine))).catch(() => undefined);
+  return response?.kind === 'call' ? (decodePlain(response.value) as string[]) : undefined;
+}
+
+/** Throws InvalidOptionsError, unless `known` is undefined. */
+export function checkMapName(machine: string, name: string, known: readonly string[] | undefined): void {
+  if (known === undefined || known.includes(name)) return;
+  const advice =
+    known.length > 0
+      ? `Its maps are ${known.join(', ')}.`
+      : "Check the machine's name, and the option machines.";
+  throw invalidArgument(
+    `Cannot read state.${name}: the machine "${machine}" has no such map here. ${advice}`,
+  );
+}
+
+const PROBED = new Set(['then', 'toJSON', 'asymmetricMatch', 'hasAttribute', 'nodeType', 'tagName']);
+/** Markers such as `$$typeof`, `@@__IMMUTABLE_MAP__@@` and `__esModule`. */
+const MARKER = /^(\$\$|@@|__)/;
+
+/**
+ * Property names that the language, serializers and test frameworks look up on any object. A command with
+ * such a name would be sent by `await`, `JSON.stringify` or a failing assertion.
+ */
+export function isReservedName(name: string): boolean {
+  return name in Object.prototype || PROBED.has(name) || MARKER.test(name);
+}

@@ -2,8 +2,8 @@
 
 import type { LogEntry } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../base/errors.ts';
-import { isSame } from '../calls/maps/map-values.ts';
 import { hasPrefix, isForStore, withoutMark } from '../calls/store-prefix.ts';
+import { isSame } from '../calls/stored-values.ts';
 import { absentMachine } from '../raft/absent-machine.ts';
 import {
   decodeCommand,

@@ -5,9 +5,9 @@
 
 import { invalidArgument } from '../base/option-checks.ts';
 import { type LockCommand, rebuildLockCommand } from '../calls/locks/lock-commands.ts';
-import { decode } from '../calls/maps/map-values.ts';
 import { isMapKey } from '../calls/store-keys.ts';
 import { hasPrefix, isForStore, withoutMark } from '../calls/store-prefix.ts';
+import { decode } from '../calls/stored-values.ts';
 import { decodeCommand as decodeEnvelope } from '../raft/sessions/envelope.ts';
 import { compareBytes } from '../store/byte-string.ts';
 import { splitPage } from '../store/page-query.ts';

@@ -2,10 +2,10 @@
 
 import { membersOf } from '../../generated/vocabulary.ts';
 import { defined } from '../base/assert.ts';
-import { decode, encode } from '../calls/maps/map-values.ts';
 import { openMap } from '../calls/maps/shared-map.ts';
 import { throwIfRejected } from '../calls/shared-store.ts';
 import { keyOfText, keysWith, prefixOf, textOfKey } from '../calls/store-keys.ts';
+import { decode, encode } from '../calls/stored-values.ts';
 import type { RaftNode } from '../member/raft-node.ts';
 import { put, range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';

@@ -13,9 +13,11 @@ import type { PendingWrites } from '../../raft/requests/pending-writes.ts';
 import { onlyKey, range } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import type { Comparison, KeyRange, KvCommand, KvQuery, Operation } from '../../store/requests.ts';
-import type { KvResult } from '../../store/results.ts';
+import type { KeyValue, KvResult } from '../../store/results.ts';
 import { abortable, type CallOptions, onAbort, refuseNumber } from '../abort.ts';
 import { CallWindows } from '../call-window.ts';
+import { KeyQueues } from '../key-queues.ts';
+import { conditionHeld, type Write, writeInOrder } from '../key-writes.ts';
 import type { RangeReader } from '../paged-follower.ts';
 import { type SharedStore, throwIfRejected } from '../shared-store.ts';
 import {
@@ -28,10 +30,9 @@ import {
   prefixOf,
   textUnder,
 } from '../store-keys.ts';
+import { bytesOf, decode, encode } from '../stored-values.ts';
 import { END_OF_LISTING, MapChanges } from './map-changes.ts';
-import { decode, encode } from './map-values.ts';
-import { bytesOf, isPromise, type MapUpdate, MapWrites, type Requests } from './map-writes.ts';
-import type { Write } from './merged-writes.ts';
+import { isPromise, type MapKeyspace, type MapUpdate, MapUpdates } from './map-updates.ts';
 
 /** The subset of SharedStore that maps use. A node in a worker thread provides it, too. */
 export interface MapStore extends Pick<SharedStore, 'read' | 'change'> {
@@ -46,8 +47,10 @@ export interface MapStore extends Pick<SharedStore, 'read' | 'change'> {
 export const windowsOf = ({ windows }: MapStore): CallWindows =>
   windows ?? new CallWindows({ defer: (task) => void Promise.resolve().then(task), nowMs: () => 0 });
 
-/** All maps of a process share one instance. */
-const writersByStore = new WeakMap<MapStore, MapWrites>();
+type Requests = Pick<SharedStore, 'read' | 'change'>;
+
+/** All maps of a store share one instance, and so its queues. */
+const updatesByStore = new WeakMap<MapStore, MapUpdates>();
 
 /** The reads of all maps of a process wait in one window, and their writes in another. */
 function throughWindows(store: MapStore): Requests {
@@ -62,6 +65,25 @@ function throughWindows(store: MapStore): Requests {
     read: (query, abort) => reads.run(query, sizeOf(query), abort),
     change: (command, abort) => writes.run(command, sizeOf(command), abort),
   };
+}
+
+function keyspaceOf({ read, change }: Requests, windows: CallWindows): MapKeyspace {
+  return {
+    queues: new KeyQueues(windows),
+    prefix: '',
+    change: (_key, command, abort) => change(command as KvCommand, abort).then(conditionHeldInStore),
+    read: async (key, abort) => pairsIn(await read(range(onlyKey(key)), abort))[0],
+  };
+}
+
+function conditionHeldInStore(response: KvResult): boolean {
+  throwIfRejected(response);
+  return conditionHeld(response);
+}
+
+function pairsIn(response: KvResult): readonly KeyValue[] {
+  throwIfRejected(response);
+  return response.kind === 'range' ? response.kvs : [];
 }
 
 /** The bytes of the keys and values. */
@@ -126,7 +148,7 @@ export class SharedMap<Value> {
   readonly #store: MapStore;
   readonly #requests: Requests;
   readonly #prefix: ByteString;
-  readonly #writer: MapWrites;
+  readonly #updates: MapUpdates;
   readonly #writes: PendingWrites;
 
   constructor(store: MapStore, name: string, prefix = prefixOf('map', name)) {
@@ -134,10 +156,9 @@ export class SharedMap<Value> {
     this.#store = store;
     this.#requests = throughWindows(store);
     this.#prefix = prefix;
-    this.#writer = writersByStore.get(store) ?? new MapWrites(this.#requests, windowsOf(store));
-    writersByStore.set(store, this.#writer);
+    this.#updates = updatesByStore.get(store) ?? new MapUpdates(keyspaceOf(this.#requests, windowsOf(store)));
+    updatesByStore.set(store, this.#updates);
     this.#writes = windowsOf(store).writes;
-    this.#writes.queues.add(this.#writer);
   }
 
   /** Resolves with the key's value, or undefined. Reflects every change acknowledged before this call. */
@@ -211,7 +232,7 @@ export class SharedMap<Value> {
       if (isPromise(result)) releaseLocks();
       return result;
     };
-    const updating = abortable('update', options, (abort) => this.#writer.update(name, run, abort));
+    const updating = abortable('update', options, (abort) => this.#updates.update(name, run, abort));
     void this.#writes.track(new Promise<void>((resolve) => (releaseLocks = resolve)));
     return (await this.#writes.trackForClose(updating).finally(releaseLocks)) as Value | undefined;
   }
@@ -254,7 +275,8 @@ export class SharedMap<Value> {
   }
 
   #write(call: string, write: Write, options: CallOptions | undefined): Promise<boolean> {
-    return this.#writes.track(abortable(call, options, (abort) => this.#writer.write(write, abort)));
+    const { keyspace } = this.#updates;
+    return this.#writes.track(abortable(call, options, (abort) => writeInOrder(keyspace, write, abort)));
   }
 
   #watchedKeys({ key, prefix = '' }: MapWatchOptions): KeyRange {
@@ -269,8 +291,7 @@ export class SharedMap<Value> {
   }
 
   #entriesIn(response: KvResult): Map<string, Value> {
-    throwIfRejected(response);
-    const pairs = response.kind === 'range' ? response.kvs : [];
+    const pairs = pairsIn(response);
     return new Map(pairs.map(({ key, value }) => [textUnder(this.#prefix, key), decode<Value>(value)]));
   }
 }

@@ -1,7 +1,7 @@
 /** Concurrent updates of one key by several processes. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { MapUpdate } from '../../../../runtime/calls/maps/map-writes.ts';
+import type { MapUpdate } from '../../../../runtime/calls/maps/map-updates.ts';
 import { openMap, type SharedMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { revisionOf } from '../../../../runtime/calls/shared-store.ts';
 import { keysWith } from '../../../../runtime/calls/store-keys.ts';

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { decode, encode } from '../../../../runtime/calls/maps/map-values.ts';
+import { decode, encode } from '../../../../runtime/calls/stored-values.ts';
 
 const readBack = (value: unknown) => decode(encode(value));
 

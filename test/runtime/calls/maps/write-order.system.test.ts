@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { encode } from '../../../../runtime/calls/maps/map-values.ts';
 import { openMap, type SharedMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { keyUnder, prefixOf } from '../../../../runtime/calls/store-keys.ts';
+import { encode } from '../../../../runtime/calls/stored-values.ts';
 import { put } from '../../../../runtime/store/build-requests.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import type { NodeCluster } from '../../raft/node-cluster.ts';

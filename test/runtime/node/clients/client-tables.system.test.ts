@@ -1,8 +1,8 @@
 /** Clients of hosts, with real sockets. Leaders can change at any time, so all calls are idempotent. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { encode } from '../../../../runtime/calls/maps/map-values.ts';
 import { forStore } from '../../../../runtime/calls/store-prefix.ts';
+import { encode } from '../../../../runtime/calls/stored-values.ts';
 import {
   connect,
   openMachine,

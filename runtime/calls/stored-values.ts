@@ -1,9 +1,9 @@
 /** Encodes the values of maps and tables as JSON. */
 
-import { lenientJson } from '../../base/json-values.ts';
-import { invalidArgument } from '../../base/option-checks.ts';
-import { compareBytes } from '../../store/byte-string.ts';
-import { bytesOfText, textOfBytes } from '../store-keys.ts';
+import { lenientJson } from '../base/json-values.ts';
+import { invalidArgument } from '../base/option-checks.ts';
+import { compareBytes } from '../store/byte-string.ts';
+import { bytesOfText, textOfBytes } from './store-keys.ts';
 
 /** Compares two encoded values. Undefined stands for a key that does not exist. */
 export function isSame(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
@@ -37,3 +37,7 @@ export function encode(value: unknown): Uint8Array {
 export function decode<Value>(value: Uint8Array): Value {
   return JSON.parse(textOfBytes(value));
 }
+
+/** Like `encode`, where `undefined` stands for a key that does not exist. */
+export const bytesOf = (value: unknown): Uint8Array | undefined =>
+  value === undefined ? undefined : encode(value);

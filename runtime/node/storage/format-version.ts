@@ -1,6 +1,6 @@
 /**
  * Which format each file has. Writers call `formatsOf` with the durable cluster version, so a new format is
- * never written while a rollback is still possible. See docs/internals/versions.md.
+ * never written while a rollback is still possible. See runtime/node/cluster/versions.md.
  */
 
 import { DISK_FORMATS, LATEST_CLUSTER_VERSION } from '../cluster/cluster-version.ts';

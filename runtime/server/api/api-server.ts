@@ -136,7 +136,7 @@ function checkAuthentication({ host, tls, trustNetwork }: ApiServerOptions): voi
   throw invalidArgument(
     `Cannot serve etcd's API on ${host} without authentication: any machine that reaches it could read and ` +
       'change all data. Set tls.trustedCaFile, or listen on 127.0.0.1. If the network is private, or ' +
-      "etcd's authentication is enabled, set trustNetwork: true. See docs/library/security.md.",
+      "etcd's authentication is enabled, set trustNetwork: true. See docs/operations/security.md.",
   );
 }
 

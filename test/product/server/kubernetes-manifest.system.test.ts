@@ -15,14 +15,14 @@ const COMMANDS = /(?<=```sh\n).*?(?=```)/s;
 /** Runs the manual's commands, and mounts the Secret that they create. */
 async function followTlsAdvice(pods: LocalPods): Promise<void> {
   const cwd = newDirectory();
-  const names = inManual('deployment.md', 'TLS on Kubernetes', /subjectAltName=.*/).replaceAll(
+  const names = inManual('server/deployment.md', 'TLS on Kubernetes', /subjectAltName=.*/).replaceAll(
     'default',
     NAMESPACE,
   );
   const script = [
     'kubectl() { echo "$@"; }',
-    inManual('security.md', 'TLS', COMMANDS).replace(/subjectAltName=[^']+/, names),
-    inManual('deployment.md', 'TLS on Kubernetes', COMMANDS),
+    inManual('operations/certificates.md', 'Create certificates', COMMANDS).replace(/subjectAltName=[^']+/, names),
+    inManual('server/deployment.md', 'TLS on Kubernetes', COMMANDS),
   ];
   const calls = await new TestProcess(['sh', '-ec', script.join('\n')], { cwd }).succeeded();
   const { volumes } = pods.statefulSet.spec.template.spec;

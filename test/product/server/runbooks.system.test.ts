@@ -113,14 +113,14 @@ async function restoreCluster(source: Machine, restore: string, launch: Launch) 
   return { first: members[0].machine, servers: members.map(({ server }) => server), settings };
 }
 
-const imageDirectory = inManual('backup.md', 'Backup and recovery', /(?<=Docker image.*`)\/[^`]+/);
+const imageDirectory = inManual('server/backup.md', 'Backup and recovery', /(?<=Docker image.*`)\/[^`]+/);
 
 describe.each([
   { name: 'the unit', launch: unit, released: releasedUnit, directory: '$&' },
   { name: 'the image', launch: image, released: releasedImage, directory: imageDirectory },
 ])('$name', ({ launch, released, directory }) => {
   const commandUnder = (heading: string) =>
-    inManual('backup.md', heading, /raftchart snapshot .*/).replace(/(?<=--data-dir )\S+/, directory);
+    inManual('server/backup.md', heading, /raftchart snapshot .*/).replace(/(?<=--data-dir )\S+/, directory);
 
   test('keeps a key through a backup, a restore and the loss of a majority', async () => {
     const source = await newMachine();
@@ -182,7 +182,7 @@ test('the unit serves the keys of etcd after the migration', async (context) => 
     `etcd --listen-client-urls ${url} --advertise-client-urls ${url} --listen-peer-urls http://10.0.0.1:2380`,
   );
   await etcd.serves(() => source.call('put').then(() => true));
-  const command = (pattern: RegExp) => inManual('migration.md', 'From etcd', pattern);
+  const command = (pattern: RegExp) => inManual('server/migration.md', 'From etcd', pattern);
 
   await source.run(command(/etcdctl snapshot save .*/), { ETCDCTL_ENDPOINTS: url }).succeeded();
   const { first } = await restoreCluster(source, command(/raftchart snapshot restore .*/), unit);

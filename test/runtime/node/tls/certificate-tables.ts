@@ -17,7 +17,7 @@ import { nameOf, revocationList } from './revocation-lists.ts';
 import { certificateDirectory } from './test-certificates.ts';
 import type { OpenPort } from './tls-ports.ts';
 
-/** Who admits a client with the certificates. `docs/server/security.md` states each difference. */
+/** Who admits a client with the certificates. `docs/operations/certificates.md` states each difference. */
 type Verdict = 'both' | 'neither' | 'only etcd' | 'only raftchart';
 type Row = readonly [title: string, verdict: Verdict, own: OddCertificate, ...others: OddCertificate[]];
 

@@ -36,9 +36,9 @@ export const image: Launch = {
   variables: variablesIn(linesAfter('ENV ', lastStage).join(' ')),
 };
 
-/** The first match under a heading of a page in docs/server. Continued lines are joined. */
+/** The first match under a heading of a page in docs/. Continued lines are joined. */
 export function inManual(page: string, heading: string, pattern: RegExp): string {
-  const text = readFileSync(join(repository, 'docs/server', page), 'utf8').replaceAll('\\\n', ' ');
+  const text = readFileSync(join(repository, 'docs', page), 'utf8').replaceAll('\\\n', ' ');
   const section = text.split(/^#+ /m).find((each) => each.startsWith(`${heading}\n`));
   const found = section?.match(pattern)?.[0];
   if (found === undefined) throw new Error(`${page} has no ${pattern} under "${heading}".`);

@@ -152,7 +152,7 @@ export interface MeasuredNode {
 }
 
 /**
- * Returns the metrics of docs/library/metrics.md in the Prometheus text format 0.0.4. Rejects with
+ * Returns the metrics of docs/operations/metrics.md in the Prometheus text format 0.0.4. Rejects with
  * NodeStoppedError after the node has stopped.
  */
 export async function nodeMetrics(node: MeasuredNode): Promise<string> {

@@ -180,9 +180,10 @@ it('the production service is ready, has the metrics of its page, is backed up, 
     MONITOR_PORT: String(monitorPort),
   });
   const get = (path: string) => fetch(`http://127.0.0.1:${monitorPort}${path}`);
-  const page = readFileSync(join(repository, library('production.md')), 'utf8');
+  const page = readFileSync(join(repository, 'docs/operations/monitoring.md'), 'utf8');
+  const alerts = page.split(/^## /m).find((section) => section.startsWith('Alerts for a program\n'));
   // Only a leader with followers has this one.
-  const named = page.match(/\b(etcd|raftchart)_(?!follower_caught_up)\w+/g) ?? [];
+  const named = alerts?.match(/\b(etcd|raftchart)_(?!follower_caught_up)\w+/g) ?? [];
 
   await service.serves(async () => (await get('/readyz')).ok);
   const alive = await get('/livez');

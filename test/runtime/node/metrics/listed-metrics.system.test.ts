@@ -1,4 +1,4 @@
-/** docs/library/metrics.md lists what each kind of member serves, with types and labels, and no more. */
+/** docs/operations/metrics.md lists what each kind of member serves, with types and labels, and no more. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ import { counter } from '../clients/client-cluster.ts';
 import { SavedCounter } from '../on-disk/saved-counter.ts';
 import { NODE_THREAD } from '../thread/thread-nodes.ts';
 
-const sections = readFileSync(join(repository, 'docs/library/metrics.md'), 'utf8').split(/^## /m);
+const sections = readFileSync(join(repository, 'docs/operations/metrics.md'), 'utf8').split(/^## /m);
 const PER_GROUP = ['Raft', 'Store', 'Typed machines'];
 
 const entry = (name = '', type = '', labels: readonly string[] = []) =>

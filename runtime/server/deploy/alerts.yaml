@@ -19,7 +19,7 @@ groups:
           summary: 'Quorum is lost (running servers: {{ $value }}). No writes are possible.'
           description: >-
             Start the others with their data: nothing is lost. If a majority has lost its data, see
-            docs/server/backup.md.
+            docs/operations/recovery.md.
       - alert: RaftchartNoLeader
         expr: etcd_server_has_leader{job="raftchart"} == 0
         for: 1m

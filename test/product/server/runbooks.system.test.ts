@@ -113,14 +113,14 @@ async function restoreCluster(source: Machine, restore: string, launch: Launch) 
   return { first: members[0].machine, servers: members.map(({ server }) => server), settings };
 }
 
-const imageDirectory = inManual('server/backup.md', 'Backup and recovery', /(?<=Docker image.*`)\/[^`]+/);
+const imageDirectory = inManual('server/backup.md', 'Backup and restore', /(?<=Docker image.*`)\/[^`]+/);
 
 describe.each([
   { name: 'the unit', launch: unit, released: releasedUnit, directory: '$&' },
   { name: 'the image', launch: image, released: releasedImage, directory: imageDirectory },
 ])('$name', ({ launch, released, directory }) => {
-  const commandUnder = (heading: string) =>
-    inManual('server/backup.md', heading, /raftchart snapshot .*/).replace(/(?<=--data-dir )\S+/, directory);
+  const commandUnder = (heading: string, page = 'server/backup.md') =>
+    inManual(page, heading, /raftchart snapshot .*/).replace(/(?<=--data-dir )\S+/, directory);
 
   test('keeps a key through a backup, a restore and the loss of a majority', async () => {
     const source = await newMachine();
@@ -135,7 +135,7 @@ describe.each([
     expect(await first.hasKey()).toBe(true);
 
     await Promise.all(servers.map((server) => server.end()));
-    await first.run(commandUnder('Recover from the loss of a majority')).succeeded();
+    await first.run(commandUnder('Servers', 'operations/recovery.md')).succeeded();
     await first.start({ ...launch, command: `${launch.command} --force-new-cluster` }, settings);
     expect(await first.hasKey()).toBe(true);
   });

@@ -173,7 +173,7 @@ describe('the planner', () => {
 
     const problems = problemsOf(cluster.view).join();
 
-    expect(problems).toContain('Recover without a majority');
+    expect(problems).toContain('docs/operations/recovery.md');
     expect(problems).not.toMatch(/removeHost|drop the table/);
   });
 

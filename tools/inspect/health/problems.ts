@@ -106,7 +106,7 @@ function withoutLeader(samples: readonly HealthSample[], last: HealthSample): Ve
     needed > 0
       ? `Restart ${listOf(down, 'or')} with its data: ${needed === 1 ? 'one is enough' : `${needed} are needed`}. ` +
         'If their disks are permanently lost, create a new cluster from the data of a surviving member: see ' +
-        '"Recover from the loss of a majority" in docs/server/backup.md.'
+        '"Servers" in docs/operations/recovery.md.'
       : 'A majority is running. Check the network between the members: each must reach a majority.';
   return {
     severity: 'bad',

@@ -224,7 +224,7 @@ async function throwIfDiskLost(settings: QueryingSettings & ServeSettings, log: 
     `Cannot start ${settings.name} with the empty directory ${settings.dataDir}: ` +
       `its cluster already exists, and has no leader to confirm that ${settings.name} is new.\n` +
       'Start the other servers first, or set --data-dir to the previous directory of this server. If a ' +
-      'majority has lost its data, see "Recover from the loss of a majority" in docs/server/backup.md.',
+      'majority has lost its data, see "Servers" in docs/operations/recovery.md.',
   );
 }
 

@@ -1,4 +1,4 @@
-/** Starts a new cluster from a backup or from survivors, as in docs/library/backup.md. */
+/** Starts a new cluster from a backup, as in docs/library/backup.md, or from survivors. */
 
 import { join } from 'node:path';
 import { defined } from '../../../../runtime/base/assert.ts';
@@ -39,7 +39,7 @@ const restoreLastBackup: Step = (cluster) => {
   };
 };
 
-/** "Recover without a majority", for nodes. */
+/** "Nodes" in docs/operations/recovery.md. */
 const forceNewCluster: Step = (cluster) => {
   const { operator } = cluster;
   const [group] = cluster.groups;
@@ -62,7 +62,7 @@ const forceNewCluster: Step = (cluster) => {
   };
 };
 
-/** "Recover without a majority", for hosts. */
+/** "Hosts" in docs/operations/recovery.md. */
 const recoverFromSurvivors: Step = (cluster) => {
   const { operator } = cluster;
   if (cluster.isOfNodes || !cluster.hasQuorum || cluster.data.length === 0) return null;

@@ -21,7 +21,10 @@ async function followTlsAdvice(pods: LocalPods): Promise<void> {
   );
   const script = [
     'kubectl() { echo "$@"; }',
-    inManual('operations/certificates.md', 'Create certificates', COMMANDS).replace(/subjectAltName=[^']+/, names),
+    inManual('operations/certificates.md', 'Create certificates', COMMANDS).replace(
+      /subjectAltName=[^']+/,
+      names,
+    ),
     inManual('server/deployment.md', 'TLS on Kubernetes', COMMANDS),
   ];
   const calls = await new TestProcess(['sh', '-ec', script.join('\n')], { cwd }).succeeded();

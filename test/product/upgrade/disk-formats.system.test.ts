@@ -55,7 +55,8 @@ const RELEASED_STORE_SNAPSHOTS = [
   { storeVersion: 4, digest: 'c31cff43c88b15f3' },
 ];
 
-const hint = 'A rollback could not read this. See "Introduce a disk format" in runtime/node/cluster/versions.md';
+const hint =
+  'A rollback could not read this. See "Introduce a disk format" in runtime/node/cluster/versions.md';
 
 /** The format follows the three letters of a magic number. */
 const FORMAT_AT = 3;

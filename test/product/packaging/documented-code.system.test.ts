@@ -119,8 +119,8 @@ const services = [
   [[library('queue-member.ts'), library('queue-worker.ts')], 'sending welcome-ann to ann@example.com'],
   [[library('shop-member.ts'), library('worker.ts')], 'paying with fencing token'],
   [[library('shop-member.ts'), library('billing.ts')], 'billing with fencing token'],
-  [[library('security.md.ts')], END],
-  [['docs/server/upgrades.md.ts'], END],
+  [['docs/operations/security.md.ts'], END],
+  [['docs/operations/upgrades.md.ts'], END],
   [[library('leader-election.md.ts')], 'working with fencing token'],
   [[library('maps.md.ts')], "ann { items: [ 'pear', 'plum' ] }"],
   [[library('tables.md.ts')], END],
@@ -180,9 +180,10 @@ it('the production service is ready, has the metrics of its page, is backed up, 
     MONITOR_PORT: String(monitorPort),
   });
   const get = (path: string) => fetch(`http://127.0.0.1:${monitorPort}${path}`);
-  const page = readFileSync(join(repository, library('production.md')), 'utf8');
+  const page = readFileSync(join(repository, 'docs/operations/monitoring.md'), 'utf8');
+  const alerts = page.split(/^## /m).find((section) => section.startsWith('Alerts for a program\n'));
   // Only a leader with followers has this one.
-  const named = page.match(/\b(etcd|raftchart)_(?!follower_caught_up)\w+/g) ?? [];
+  const named = alerts?.match(/\b(etcd|raftchart)_(?!follower_caught_up)\w+/g) ?? [];
 
   await service.serves(async () => (await get('/readyz')).ok);
   const alive = await get('/livez');

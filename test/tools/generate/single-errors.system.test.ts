@@ -104,6 +104,14 @@ it('reports nothing in the specification in which the errors are made', async ()
   expect(await refusalsOf()).toEqual([]);
 });
 
+it('accepts a local variable that has the name of a constant', async () => {
+  const local = 'const rung: string[] = [];\n  own.rings += rung.push(own.id);';
+  const planted = named('an action that changes a constant of its module');
+  make({ ...planted, change: [planted.change[0], planted.change[1], local] });
+
+  expect(await refusalsOf([])).toEqual([]);
+});
+
 it.each(ofSyntax)('reports once: $title', (planted) => {
   make(planted);
 

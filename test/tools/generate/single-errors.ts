@@ -141,6 +141,23 @@ export const ofImpureCode: readonly PlantedError[] = [
     at: [talking, 'own.rings += rung.push(own.id);'],
     says: 'This keeps state in a module',
   },
+  ...[
+    'Object.assign(rung, [own.id]);',
+    'rung.at(0)?.push(own.id);',
+    'for (const list of rung) list.push(own.id);',
+  ].map(
+    (write): PlantedError => ({
+      title: `a change of a constant by ${write}`,
+      change: [talking, 'own.rings += 1;', write],
+      also: [
+        talking,
+        'return own.rings >= 3;\n}',
+        'return own.rings >= 3;\n}\n\nconst rung: string[][] = [];',
+      ],
+      at: [talking, write],
+      says: 'This keeps state in a module',
+    }),
+  ),
   {
     title: 'the time in a rule',
     change: [talking, 'own.rings += 1;', 'own.rings += Date.now();'],

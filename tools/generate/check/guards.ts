@@ -6,12 +6,22 @@
 import { atomsOf } from '../../lib/chart/guard.ts';
 import type { Chart } from '../chart.ts';
 import type { Refusals } from '../refusal.ts';
-import { calledFunction, type FunctionDeclaration, Node, type SpecSource } from '../spec-source.ts';
+import {
+  calledFunction,
+  type FunctionDeclaration,
+  Node,
+  type SourceFile,
+  type SpecSource,
+  type VariableDeclaration,
+} from '../spec-source.ts';
 
 /** The methods that mutate an array, a set or a map. */
 const mutatingMethods = new Set(
   'push pop shift unshift splice sort reverse fill copyWithin add delete clear set'.split(' '),
 );
+
+/** The methods that return elements of a collection, and not copies. */
+const partMethods = new Set('at get find findLast values'.split(' '));
 
 const comparisons = new Set(['==', '===', '!=', '!==', '<=', '>=']);
 
@@ -28,18 +38,35 @@ export function checkGuards(source: SpecSource, chart: Chart, refusals: Refusals
 
 /** Refuses a module-level `let`, and a change inside a module-level constant. */
 export function checkModuleState(source: SpecSource, refusals: Refusals): void {
-  const { files } = source;
-  const variables = files.flatMap((file) => file.getVariableStatements());
-  const names = variables
-    .flatMap((one) => one.getDeclarations())
-    .flatMap((one) => [...namesIn(one.getNameNode())]);
-  const writes = [...variables, ...files.flatMap((file) => file.getFunctions())].flatMap((node) => {
-    if (Node.isVariableStatement(node) && node.getDeclarationKind() !== 'const') return node;
-    const used = names.filter((name) => node.getText().includes(name));
-    return used.length === 0 ? [] : (new Writes().find(node, new Set(used)) ?? []);
+  const constants = new Set(source.files.flatMap(variablesOf));
+  const writes = source.files.flatMap((file) => {
+    const imported = file
+      .getImportDeclarations()
+      .flatMap((one) => one.getNamedImports())
+      .filter((one) => constants.has(one.getName()));
+    const names = [
+      ...variablesOf(file),
+      ...imported.map((one) => one.getAliasNode()?.getText() ?? one.getName()),
+    ];
+    return [...file.getVariableStatements(), ...file.getFunctions()].flatMap((node) => {
+      if (Node.isVariableStatement(node) && node.getDeclarationKind() !== 'const') return node;
+      const used = names.filter((name) => node.getText().includes(name) && !declares(node, name));
+      return used.length === 0 ? [] : (new Writes().find(node, new Set(used)) ?? []);
+    });
   });
   const problem = 'This keeps state in a module, which all servers of a process share and a restart loses.';
   for (const write of writes) refusals.add(source.location(write), problem, 'Use a field of the state.');
+}
+
+const variablesOf = (file: SourceFile) =>
+  file.getVariableDeclarations().flatMap((one) => [...namesIn(one.getNameNode())]);
+
+/** Whether a parameter or a local variable in the node hides this name of the module. */
+function declares(node: Node, name: string): boolean {
+  const hides = (one: Node) =>
+    (Node.isVariableDeclaration(one) || Node.isParameterDeclaration(one)) &&
+    namesIn(one.getNameNode()).has(name);
+  return node.getFirstDescendant(hides) !== undefined;
 }
 
 /** Finds the first node that mutates a parameter, directly or in a called function. */
@@ -64,19 +91,24 @@ class Writes {
   find(body: Node, names: Set<string>): Node | undefined {
     const isPart = (node: Node | undefined) => node !== undefined && names.has(rootOf(node));
     return body.forEachDescendant((node) => {
-      if (Node.isVariableDeclaration(node) && isPart(node.getInitializer()))
+      if (Node.isVariableDeclaration(node) && isPart(sourceOf(node)))
         for (const name of namesIn(node.getNameNode())) names.add(name);
       const changed = changedBy(node);
       if (changed !== undefined && isPart(changed)) return node;
       if (!Node.isCallExpression(node)) return undefined;
       const called = calledFunction(node);
-      const position = node.getArguments().findIndex(isPart);
+      const isChanged = (argument: Node, position: number) =>
+        called !== undefined && isPart(argument) && this.in(called, position) !== undefined;
       // Report the call rather than the mutation: actions may legitimately use the called function.
-      return called !== undefined && position >= 0 && this.in(called, position) !== undefined
-        ? node
-        : undefined;
+      return node.getArguments().some(isChanged) ? node : undefined;
     });
   }
+}
+
+/** What a variable gets its value from: its initializer, or the collection of its `for…of`. */
+function sourceOf(variable: VariableDeclaration): Node | undefined {
+  const statement = variable.getParent().getParent();
+  return Node.isForOfStatement(statement) ? statement.getExpression() : variable.getInitializer();
 }
 
 /** The object that a node mutates. */
@@ -91,6 +123,7 @@ function changedBy(node: Node): Node | undefined {
   if (Node.isDeleteExpression(node)) return objectOf(node.getExpression());
   if (!Node.isCallExpression(node)) return undefined;
   const method = node.getExpression();
+  if (method.getText() === 'Object.assign') return node.getArguments()[0];
   return Node.isPropertyAccessExpression(method) && mutatingMethods.has(method.getName())
     ? method.getExpression()
     : undefined;
@@ -107,6 +140,8 @@ function objectOf(node: Node): Node | undefined {
 function rootOf(node: Node): string {
   if (Node.isIdentifier(node)) return node.getText();
   if (Node.isAsExpression(node) || Node.isParenthesizedExpression(node)) return rootOf(node.getExpression());
+  const method = Node.isCallExpression(node) ? node.getExpression() : undefined;
+  if (Node.isPropertyAccessExpression(method) && partMethods.has(method.getName())) return rootOf(method);
   const owner = objectOf(node);
   return owner === undefined ? '' : rootOf(owner);
 }

@@ -19,7 +19,7 @@ import { canWorkAlone } from './working-quorum.ts';
 export type Severity = 'safety' | 'lemma' | 'liveness' | 'invariant';
 
 /** From the worst. What users would see comes before what only the proof needs. */
-const bySeverity: readonly Severity[] = ['safety', 'liveness', 'lemma'];
+const bySeverity: readonly Severity[] = ['safety', 'liveness', 'lemma', 'invariant'];
 
 /** Lower is worse. Every choice between findings goes by this, and having none is best. */
 export const rankOf = (severity?: Severity | null): number =>

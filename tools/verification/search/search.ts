@@ -156,7 +156,7 @@ class Search {
   readonly #brokenRuns = new Map<string, Lead>();
   /** How often each coarse state class was new in an exploration. */
   readonly #classCounts = new Map<number, number>();
-  /** Of the clusters and all models. */
+  /** Of the clusters and all models, simplified. */
   #worst: Finding | ModelFinding | null = null;
   #brokenRun: Finding | null = null;
   readonly #brokenInvariants = new Map<string, Finding>();
@@ -188,7 +188,7 @@ class Search {
     const inQuorums = finding === null && charts.includes('server') ? searchQuorums(this.#random) : null;
     this.#countFeatures();
     return {
-      finding: finding === null ? inQuorums : this.#simplified(finding),
+      finding: finding ?? inQuorums,
       // Shortening often removes the invented messages, and only a run without them can lead to harm.
       brokenRun: this.#brokenRun && this.#shortened(this.#brokenRun),
       brokenInvariants: finding
@@ -530,27 +530,31 @@ class Search {
     takeOutcomes();
   }
 
-  #keepIfWorst(finding: Finding | ModelFinding): void {
-    const severity = severityOf(finding);
-    if (rankOf(severity) >= rankOf(this.#worst && severityOf(this.#worst))) return;
+  #keepIfWorst(found: Finding | ModelFinding): void {
+    if (this.#worst !== null && !isWorse(found, this.#worst)) return;
+    // This may remove an invented message, and so turn a broken lemma into a safety violation.
+    const finding = this.#simplified(found);
     this.#worst = finding;
-    if (severity !== 'safety') this.#options.onFinding?.(this.#simplified(finding));
+    if (finding.kind === 'cluster') this.#limitPhasesAfter(finding);
+    if (severityOf(finding) !== 'safety') this.#options.onFinding?.(finding);
+  }
+
+  #limitPhasesAfter(finding: Finding): void {
+    const { isDeep, phasesAfterFinding = PHASES_AFTER_FINDING } = this.#options;
+    const further = isFinal(finding) ? 0 : isDeep ? Infinity : phasesAfterFinding;
+    this.#maxPhases = Math.min(this.#maxPhases, this.#phases + further);
   }
 
   #record(finding: Finding, round: Round): void {
     const { severity, violation } = finding;
     if (severity === 'invariant') return void this.#brokenInvariants.set(violation.id, finding);
     const known = this.#brokenRun;
-    const { isDeep, phasesAfterFinding = PHASES_AFTER_FINDING } = this.#options;
-    const further = isFinal(finding) ? 0 : isDeep ? Infinity : phasesAfterFinding;
-    this.#maxPhases = Math.min(this.#maxPhases, this.#phases + further);
-    // A run without invented messages shows best what the edit does.
+    this.#limitPhasesAfter(finding);
     const isReal = severity === 'lemma' && !hasInventions(finding);
     const isFirstReal = isReal && (known === null || hasInventions(known));
     const kind = `${violation.name} ${finding.settings.size} ${finding.settings.voters}`;
     const isNewKind = isReal && !this.#brokenRuns.has(kind);
     const kept = isNewKind ? this.#shortened(finding) : finding;
-    if (isFirstReal && known !== null && this.#worst === known) this.#worst = kept;
     this.#keepIfWorst(kept);
     if (severity !== 'lemma') return;
     if (known === null || isFirstReal) this.#brokenRun = kept;
@@ -569,3 +573,11 @@ class Search {
 
 const hasInventions = ({ actions }: Pick<Prefix, 'actions'>) =>
   actions.some(({ kind }) => kind === 'invention');
+
+/** Of two equally severe findings, a run without invented messages shows better what the edit does. */
+function isWorse(one: Finding | ModelFinding, other: Finding | ModelFinding): boolean {
+  const isInvented = (finding: Finding | ModelFinding) =>
+    finding.kind === 'cluster' && hasInventions(finding);
+  const difference = rankOf(severityOf(one)) - rankOf(severityOf(other));
+  return difference < 0 || (difference === 0 && isInvented(other) && !isInvented(one));
+}

@@ -133,3 +133,18 @@ it('a finding of the locks is passed on at once, and does not hide two leaders i
   expect(early).toContain('model liveness');
   expect(finding).toMatchObject({ kind: 'cluster', severity: 'safety' });
 });
+
+it('a broken lemma that shortening turns into a safety violation ends the search', async () => {
+  const [from, to] = ['return index < state.logStart.index || termAt', 'return termAt'];
+  const changes = [{ path: 'spec/rules/append-entries.ts', from, to }];
+  const searchEdit = await planter.plant(plantedBug({ id: 'halt', name: 'halt', why: '', changes }));
+  const early: string[] = [];
+
+  const findings = [1, 2, 3, 4].map((seed) => {
+    const onFinding = (one: Parameters<typeof severityOf>[0]) => early.push(severityOf(one));
+    return searchEdit({ seed, onFinding, mayContinue: (phases) => phases < PHASES }, false).finding;
+  });
+
+  expect(early).not.toContain('safety');
+  expect(findings.map((finding) => finding && severityOf(finding))).toContain('safety');
+});

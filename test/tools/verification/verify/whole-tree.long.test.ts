@@ -75,3 +75,15 @@ it('an edit that breaks a lemma and also stalls the cluster is shown with the st
   expect(result.text).toMatch(/^LIVENESS VIOLATION.*^Searching on for a worse violation/ms);
   expect(result).toMatchObject({ code: 1, verdict: 'stuck' });
 });
+
+it('a stall of the locks does not hide two leaders in a term', async () => {
+  const root = newCopy();
+  edit(join(root, 'spec/rules/locks.ts'), 'nowMs - renewalSeenMs >= ttlMs', 'renewalSeenMs - nowMs >= ttlMs');
+  const vote = 'state.votedFor === event.candidateId';
+  edit(join(root, 'spec/rules/elections.ts'), vote, 'event.candidateId !== state.id');
+
+  const result = await verify(root, '--search-only');
+
+  expect(result.text).toMatch(/^LIVENESS VIOLATION.*^SAFETY VIOLATION/ms);
+  expect(result).toMatchObject({ code: 1, verdict: 'unsafe' });
+});

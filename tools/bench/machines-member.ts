@@ -3,7 +3,7 @@
  * commits.
  */
 
-import { openMachine } from '../../runtime/calls/machines/open-machine.ts';
+import { openMachine } from '../../runtime/entry-points/raftchart.ts';
 import { connect } from '../../runtime/node/clients/connect.ts';
 import { openNode } from '../../runtime/node/open/open-node.ts';
 import { serve, workerOptions } from '../verification/torture/worker-side.ts';

@@ -5,8 +5,8 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { membersOf } from '../../../../generated/vocabulary.ts';
-import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
 import type { MapStore } from '../../../../runtime/calls/maps/shared-map.ts';
+import { openMachine } from '../../../../runtime/entry-points/raftchart.ts';
 import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open/open-node.ts';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';
 import { report, serve, workerOptions } from '../worker-side.ts';

@@ -13,7 +13,7 @@ export interface Port extends Receiver {
 }
 
 /** Implements an invoked actor. Returns a promise of its result, or a function that stops it. */
-export type Work = (input: never, actor: Port) => Promise<unknown> | (() => void) | undefined;
+export type Work = (input: never, actor: Port) => Promise<unknown> | (() => void) | void;
 
 /** Plain functions, or any logic of XState, such as `fromPromise(…)` or a machine. */
 export type Actors = Readonly<Record<string, Work | { readonly transition: unknown }>>;

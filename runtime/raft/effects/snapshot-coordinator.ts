@@ -9,7 +9,7 @@ import type {
   SnapshotMetadata,
   SnapshotSaved,
 } from '../../../generated/vocabulary.ts';
-import { defined } from '../../base/assert.ts';
+import { assert, defined } from '../../base/assert.ts';
 import { SnapshotRefusedError, UnreadableSnapshotError } from '../../base/errors.ts';
 import type { Clock } from '../clock/clock.ts';
 import type { ReportProblem } from '../node-problem.ts';
@@ -49,6 +49,24 @@ interface SnapshotCoordinatorDependencies {
   readonly onFailure: (cause: unknown) => void;
 }
 
+/**
+ * - `ready`: the job can append its next chunk, or commit after the last one.
+ * - `appending`, `committing`: that call of the storage is in progress.
+ * - `durable`: the snapshot is committed, and the core is being told.
+ * - `restoring`: the core has installed the snapshot, and the state machine gets it after the step.
+ * - `discarded`: the final stage, in which the end of a storage call is ignored.
+ */
+type JobStage = 'ready' | 'appending' | 'committing' | 'durable' | 'restoring' | 'discarded';
+
+/** One snapshot that is being written to the disk. */
+interface SnapshotJob {
+  readonly metadata: SnapshotMetadata;
+  readonly chunks: LocalChunks | ReceivedChunks;
+  stage: JobStage;
+  /** Created when the job begins to write, because the storage writes one snapshot at a time. */
+  writer?: SnapshotWriter;
+}
+
 export class SnapshotCoordinator {
   /** What the latest local snapshot has cost so far. */
   costMs = 0;
@@ -63,12 +81,11 @@ export class SnapshotCoordinator {
   #job: SnapshotJob | null = null;
   /** The next job. It starts once `SnapshotWriter.commit` has made the current job's snapshot durable. */
   #waiting: SnapshotJob | null = null;
-  /** The snapshot that the core has requested. It starts after the step. */
-  #requested: SnapshotMetadata | null = null;
-  /** True if the requested snapshot could not start at its index, because a command was partly applied. */
-  #requestIsStale = false;
-  /** Whether the core has asked to restore the current job's snapshot, which happens after the step. */
-  #isRestoring = false;
+  /**
+   * The snapshot that the core has requested. It starts after the step, and is stale if it could not start at
+   * its index, because a command was partly applied.
+   */
+  #request: { readonly metadata: SnapshotMetadata; isStale: boolean } | null = null;
   #hasWork = false;
   #stopped = false;
 
@@ -77,61 +94,67 @@ export class SnapshotCoordinator {
     this.#committed = committed;
   }
 
+  /** The chunks of the newest job, if the leader sends them. */
+  get #received(): ReceivedChunks | null {
+    const chunks = (this.#waiting ?? this.#job)?.chunks;
+    return chunks instanceof ReceivedChunks ? chunks : null;
+  }
+
   /** True until a local snapshot is durable, has failed, or has given way to the leader's. */
   get isTaking(): boolean {
-    return this.#job?.isTaking === true || this.#waiting?.isTaking === true;
+    return isTaking(this.#job) || isTaking(this.#waiting);
   }
 
   /** True during a call of the storage, which includes the commit. */
   get isWriting(): boolean {
-    return this.#job?.isBusy === true;
+    return this.#job?.stage === 'appending' || this.#job?.stage === 'committing';
   }
 
   /** Whether the disk is behind the chunks that the leader has sent. */
   get hasBacklog(): boolean {
-    return (this.#waiting ?? this.#job)?.hasBacklog === true;
+    return this.#received?.hasBacklog === true;
   }
 
   /** Whether that backlog waits for a write that seems to hang. */
   get isStalled(): boolean {
-    if (!this.hasBacklog || this.#job?.isBusy !== true) return false;
+    if (!this.hasBacklog || !this.isWriting) return false;
     return this.#dependencies.clock.nowMs() - this.#advancedMs > STALL_MS;
   }
 
   /** Calls `onWritten` once the present backlog is written or dropped. Requires `hasBacklog`. */
   afterBacklog(onWritten: () => void): void {
-    (this.#waiting ?? this.#job)?.afterBacklog(onWritten);
+    defined(this.#received).afterBacklog(onWritten);
   }
 
   take(metadata: SnapshotMetadata): void {
-    this.#requested = metadata;
-    this.#requestIsStale = false;
+    this.#request = { metadata, isStale: false };
   }
 
   receive(metadata: SnapshotMetadata, offset: number, data: Uint8Array): void {
     const { stateMachine, watch, onFailure } = this.#dependencies;
-    if (offset === 0) {
-      this.#begin(
-        new SnapshotJob(metadata, { openSink: () => beginRestore(stateMachine, watch, onFailure) }),
-      );
-    }
-    (this.#waiting ?? this.#job)?.addChunk(data);
+    if (offset === 0)
+      this.#begin(metadata, new ReceivedChunks(() => beginRestore(stateMachine, watch, onFailure)));
+    assert(this.#received !== null || this.#stopped, 'a chunk continues the snapshot of the newest job');
+    this.#received?.add(data);
     this.#hasWork = true;
   }
 
   save(): void {
-    (this.#waiting ?? this.#job)?.endChunks();
+    if (this.#received !== null) this.#received.hasEnded = true;
     this.#hasWork = true;
   }
 
+  /** Restores the snapshot that has just become durable, after the step. */
   restore(): void {
-    this.#isRestoring = true;
+    if (this.#stopped) return;
+    assert(this.#job?.stage === 'durable', 'only a durable snapshot is restored');
+    this.#job.stage = 'restoring';
   }
 
   /** Call this after each step, before any other call to the state machine. */
   advance(): void {
-    if (this.#isRestoring) this.#restoreNow();
-    if (this.#requested !== null) this.#takeRequested(this.#requested);
+    if (this.#job?.stage === 'restoring') this.#restoreNow(this.#job);
+    this.#takeRequested();
     if (!this.#hasWork) return;
     this.#hasWork = false;
     this.#work();
@@ -148,19 +171,20 @@ export class SnapshotCoordinator {
   #readAhead(): void {
     this.#isHurrying = false;
     const job = this.#job;
-    if (job === null) return;
+    if (!(job?.chunks instanceof LocalChunks)) return;
     const untilMs = Math.min(this.#allowedMs, this.costMs + SLICE_MS);
     try {
-      while (this.costMs < untilMs) if (!job.readAhead()) return;
+      while (this.costMs < untilMs) if (!job.chunks.readAhead()) return;
     } catch (cause) {
       this.#handleFailure(job, cause);
     }
   }
 
-  #restoreNow(): void {
-    this.#isRestoring = false;
+  #restoreNow(job: SnapshotJob): void {
+    job.stage = 'durable';
     try {
-      this.#job?.restore();
+      assert(job.chunks instanceof ReceivedChunks, 'only the snapshot of a leader is restored');
+      job.chunks.restore();
     } catch (cause) {
       this.#fail(cause);
     }
@@ -171,21 +195,22 @@ export class SnapshotCoordinator {
    * has moved past `lastIncludedIndex`. A snapshot with that index would make a restart apply the command
    * twice, so the request fails and the core issues a new one.
    */
-  #takeRequested(metadata: SnapshotMetadata): void {
+  #takeRequested(): void {
+    if (this.#request === null) return;
     const { isMidCommand, isPinned, onEvent } = this.#dependencies;
     if (isMidCommand()) {
-      this.#requestIsStale = true;
+      this.#request.isStale = true;
       return;
     }
-    this.#requested = null;
-    if (isPinned?.())
-      return onEvent({ type: 'SnapshotFailed', lastIncludedIndex: metadata.lastIncludedIndex });
-    if (this.#requestIsStale) {
-      onEvent({ type: 'SnapshotFailed', lastIncludedIndex: metadata.lastIncludedIndex });
+    const { metadata, isStale } = this.#request;
+    this.#request = null;
+    if (isPinned?.()) return this.#reportFailure(metadata);
+    if (isStale) {
+      this.#reportFailure(metadata);
       return onEvent({ type: 'CompactionRequested' });
     }
     try {
-      this.#begin(new SnapshotJob(metadata, { source: this.#openSource() }));
+      this.#begin(metadata, new LocalChunks(this.#openSource()));
     } catch (cause) {
       this.#reportFailure(metadata, cause);
     }
@@ -220,10 +245,9 @@ export class SnapshotCoordinator {
     byteCount: number,
   ): Uint8Array | null {
     const committed = this.#committed;
-    const job = this.#job;
     const isLatest =
       committed?.lastIncludedIndex === lastIncludedIndex && committed.lastIncludedTerm === lastIncludedTerm;
-    if (!isLatest || job?.isCommitting === true) return null;
+    if (!isLatest || this.#job?.stage === 'committing') return null;
     try {
       return this.#dependencies.storage.readSnapshot(offset, byteCount);
     } catch (cause) {
@@ -235,21 +259,20 @@ export class SnapshotCoordinator {
   /** Discards snapshots that are not committed. */
   stop(): void {
     this.#stopped = true;
-    this.#requested = null;
-    this.#isRestoring = false;
-    this.#job?.discard();
-    this.#waiting?.discard();
+    this.#request = null;
+    discard(this.#job);
+    discard(this.#waiting);
     this.#job = null;
     this.#waiting = null;
   }
 
   /** Replaces the current job. A commit cannot be cancelled, so during one the new job waits. */
-  #begin(job: SnapshotJob): void {
-    this.#requested = null;
-    this.#waiting?.discard();
-    this.#waiting = job;
-    if (this.#job !== null && !this.#job.isCommitting) {
-      this.#job.discard();
+  #begin(metadata: SnapshotMetadata, chunks: LocalChunks | ReceivedChunks): void {
+    this.#request = null;
+    discard(this.#waiting);
+    this.#waiting = { metadata, chunks, stage: 'ready' };
+    if (this.#job?.stage !== 'committing') {
+      discard(this.#job);
       this.#job = null;
     }
     this.#hasWork = true;
@@ -262,50 +285,82 @@ export class SnapshotCoordinator {
       this.#waiting = null;
     }
     const job = this.#job;
-    if (job === null || job.isBusy) return;
+    if (job?.stage !== 'ready') return;
+    assert(this.#waiting === null, 'a snapshot job waits only for the commit of the one before it');
     this.#advancedMs = this.#dependencies.clock.nowMs();
     try {
-      job.advance(this.#dependencies.storage, {
-        appended: (isBurst) => this.#workLater(isBurst),
-        committed: (metadata) => this.#end(job, metadata),
-        failed: (cause) => this.#handleFailure(job, cause),
-      });
+      this.#write(job);
     } catch (cause) {
       this.#handleFailure(job, cause);
     }
   }
 
-  #workLater(isAfterPause: boolean): void {
+  /** Writes the next chunk, or commits the snapshot. Throws storage and state machine errors. */
+  #write(job: SnapshotJob): void {
+    const { storage } = this.#dependencies;
+    const { metadata, chunks } = job;
+    const isThin = chunks instanceof LocalChunks && storage.machineFiles !== undefined;
+    job.writer ??= isThin
+      ? defined(storage.createThinSnapshot?.(metadata))
+      : storage.createSnapshot(metadata);
+    const chunk = chunks.next();
+    if (chunk !== null) {
+      const appended = job.writer.append(chunk) ?? undefined;
+      if (appended === undefined) this.#afterAppend(job, chunk.length);
+      else this.#await(job, 'appending', appended, () => this.#afterAppend(job, chunk.length));
+    } else if (chunks.hasEnded) {
+      this.#await(job, 'committing', job.writer.commit(), (committed) => this.#end(job, committed));
+    }
+  }
+
+  /** Keeps the job in `stage` until the call of the storage ends. */
+  #await<Result>(job: SnapshotJob, stage: JobStage, call: Promise<Result>, next: (result: Result) => void) {
+    job.stage = stage;
+    const resume = (step: () => void) => {
+      if (job.stage === 'discarded' || this.#stopped) return;
+      assert(this.#job === job, 'a snapshot job is discarded when it is replaced');
+      job.stage = 'ready';
+      step();
+    };
+    call.then(
+      (result) => resume(() => next(result)),
+      (cause: unknown) => resume(() => this.#handleFailure(job, cause)),
+    );
+  }
+
+  #afterAppend({ chunks }: SnapshotJob, bytes: number): void {
     const { clock, storage } = this.#dependencies;
-    // The commands of a machine on disk wait for the snapshot, so a pause would not help them.
-    if (isAfterPause && storage.machineFiles === undefined) clock.startTimer(PAUSE_MS, () => this.#work());
+    // A machine on disk gets no pauses: its commands wait for the snapshot, so a pause would not help them.
+    const mayPause = chunks instanceof LocalChunks && storage.machineFiles === undefined;
+    if (mayPause && chunks.endsBurst(bytes)) clock.startTimer(PAUSE_MS, () => this.#work());
     else clock.defer(() => this.#work());
+    if (chunks instanceof ReceivedChunks) chunks.noteWritten(bytes);
   }
 
   #end(job: SnapshotJob, metadata: SnapshotMetadata): void {
-    if (this.#stopped) return;
     this.#committed = metadata;
-    job.isTaking = false;
+    job.stage = 'durable';
     this.#dependencies.disk?.reportSpace('ownSnapshot', 'receivedSnapshot');
     this.#dependencies.onEvent({ type: 'SnapshotSaved', snapshot: metadata });
     this.#finishJob(job);
   }
 
   /**
-   * If the disk is full or the state machine cannot take a snapshot, the server keeps running without
-   * compacting its log. Any other error stops the node.
+   * Gives up the job if the disk is full or the state machine cannot take a snapshot. The server then keeps
+   * running without compacting its log. Any other error stops the node.
    */
   #handleFailure(job: SnapshotJob, cause: unknown): void {
     if (this.#stopped) return;
     if (!(cause instanceof DiskFullError || cause instanceof SnapshotRefusedError)) return this.#fail(cause);
     this.#finishJob(job);
+    const isReceived = job.chunks instanceof ReceivedChunks;
     if (cause instanceof DiskFullError)
-      this.#dependencies.disk?.reportFull(job.isReceived ? 'receivedSnapshot' : 'ownSnapshot');
-    this.#reportFailure(job.metadata, cause, job.isReceived);
+      this.#dependencies.disk?.reportFull(isReceived ? 'receivedSnapshot' : 'ownSnapshot');
+    this.#reportFailure(job.metadata, cause, isReceived);
   }
 
   /** Notifies the core, and reports a problem if the state machine was the cause. */
-  #reportFailure({ lastIncludedIndex }: SnapshotMetadata, cause: unknown, isReceived = false): void {
+  #reportFailure({ lastIncludedIndex }: SnapshotMetadata, cause?: unknown, isReceived = false): void {
     if (cause instanceof SnapshotRefusedError) {
       const detail = isReceived ? cause.message : describeRefusal(lastIncludedIndex, cause);
       this.#dependencies.onProblem({ kind: 'snapshotRefused', peer: null, detail });
@@ -314,7 +369,7 @@ export class SnapshotCoordinator {
   }
 
   #finishJob(job: SnapshotJob): void {
-    job.discard();
+    discard(job);
     if (this.#job === job) this.#job = null;
     this.#work();
   }
@@ -322,6 +377,18 @@ export class SnapshotCoordinator {
   #fail(cause: unknown): void {
     if (!this.#stopped) this.#dependencies.onFailure(cause);
   }
+}
+
+const isTaking = (job: SnapshotJob | null) => job?.chunks instanceof LocalChunks && job.stage !== 'durable';
+
+/** Discards the snapshot unless it is committed. Later calls have no effect. */
+function discard(job: SnapshotJob | null): void {
+  if (job === null || job.stage === 'discarded') return;
+  const { stage, chunks, writer } = job;
+  job.stage = 'discarded';
+  chunks.close();
+  if (stage !== 'committing') writer?.discard();
+  if (chunks instanceof ReceivedChunks) chunks.noteWritten(Number.POSITIVE_INFINITY);
 }
 
 function describeRefusal(index: number, cause: SnapshotRefusedError): string {
@@ -333,91 +400,33 @@ function describeRefusal(index: number, cause: SnapshotRefusedError): string {
   );
 }
 
-/**
- * A local snapshot reads its chunks from the state machine's `source`. A snapshot from the leader writes each
- * received chunk both to disk and to the sink that restores the state machine.
- */
-type JobKind = { readonly source: SnapshotSource } | { readonly openSink: () => SnapshotSink };
-
-/** Called after a step of the job. */
-interface JobCalls {
-  /** A chunk was written, and more may follow. If `isBurst`, pause before the next one. */
-  appended(isBurst: boolean): void;
-  /** The snapshot is durable. */
-  committed(metadata: SnapshotMetadata): void;
-  failed(cause: unknown): void;
-}
-
 /** A local snapshot pauses after this many bytes, which take about a millisecond to write. */
 const BURST_BYTES = 256 * 1024;
 /** What was read ahead is appended at once, which takes about a millisecond per MiB. */
 const MAX_AHEAD_BYTES = 4 * 1024 * 1024;
-/** One chunk of the usual size is no backlog, so that the disk and the network can work at the same time. */
-const BUFFERED_BYTES = 256 * 1024;
 
-/** One snapshot that is being written to the disk. */
-class SnapshotJob {
-  readonly metadata: SnapshotMetadata;
-  /** Whether a storage call is in progress. */
-  isBusy = false;
-  isCommitting = false;
-  /** True for a local snapshot that is not durable yet. */
-  isTaking: boolean;
-  /** Bytes of a local snapshot written since the last pause. */
-  #unpausedBytes = 0;
-  readonly #kind: JobKind;
-  #writer: SnapshotWriter | null = null;
-  #sink: SnapshotSink | null = null;
-  /** Received from the leader, and not written yet. */
-  readonly #chunks: Uint8Array[] = [];
-  #receivedBytes = 0;
-  #writtenBytes = 0;
-  /** In order. Each is called when `#writtenBytes` reaches its `bytes`. */
-  readonly #waiters: { readonly bytes: number; readonly onWritten: () => void }[] = [];
+/** The chunks of the state machine. They are throttled, to leave disk bandwidth and CPU for clients. */
+class LocalChunks {
+  hasEnded = false;
+  readonly #source: SnapshotSource;
   /** Its first `#aheadBytes` were read ahead, and are not written yet. */
   #ahead = new Uint8Array(0);
   #aheadBytes = 0;
-  #hasEnded = false;
-  #isDiscarded = false;
+  #unpausedBytes = 0;
 
-  constructor(metadata: SnapshotMetadata, kind: JobKind) {
-    this.metadata = metadata;
-    this.#kind = kind;
-    this.isTaking = !this.isReceived;
+  constructor(source: SnapshotSource) {
+    this.#source = source;
   }
 
-  /** Whether the leader sends the snapshot. */
-  get isReceived(): boolean {
-    return 'openSink' in this.#kind;
-  }
-
-  /** Queues a chunk from the leader. */
-  addChunk(chunk: Uint8Array): void {
-    this.#chunks.push(chunk);
-    this.#receivedBytes += chunk.length;
-  }
-
-  get hasBacklog(): boolean {
-    return this.#receivedBytes - BUFFERED_BYTES > this.#writtenBytes;
-  }
-
-  afterBacklog(onWritten: () => void): void {
-    this.#waiters.push({ bytes: this.#receivedBytes - BUFFERED_BYTES, onWritten });
-  }
-
-  #noteWritten(bytes: number): void {
-    this.#writtenBytes += bytes;
-    while (this.#waiters[0] !== undefined && this.#waiters[0].bytes <= this.#writtenBytes)
-      this.#waiters.shift()?.onWritten();
-  }
-
-  endChunks(): void {
-    this.#hasEnded = true;
+  next(): Uint8Array | null {
+    const ahead = this.#ahead.subarray(0, this.#aheadBytes);
+    this.#aheadBytes = 0;
+    return ahead.length > 0 ? ahead : this.#readSource();
   }
 
   /**
-   * Reads a chunk of a local snapshot, even during a write or a pause. Returns false if there is nothing to
-   * read for now. Throws state machine errors.
+   * Reads a chunk, even during a write or a pause. Returns false if there is nothing to read for now. Throws
+   * state machine errors.
    */
   readAhead(): boolean {
     const chunk = this.#aheadBytes < MAX_AHEAD_BYTES ? this.#readSource() : null;
@@ -432,97 +441,80 @@ class SnapshotJob {
     return chunk.length > 0;
   }
 
-  /** Replaces the state of the state machine. For errors, see `beginRestore`. */
-  restore(): void {
-    this.#sink?.finish();
-  }
-
-  /** Writes the next chunk, or commits the snapshot. Throws storage and state machine errors. */
-  advance(storage: Storage, calls: JobCalls): void {
-    if (!this.isReceived && storage.machineFiles !== undefined)
-      this.#writer ??= defined(storage.createThinSnapshot?.(this.metadata));
-    this.#writer ??= storage.createSnapshot(this.metadata);
-    const chunk = this.#nextChunk();
-    if (chunk !== null) return this.#append(this.#writer, chunk, calls);
-    if (this.#hasEnded) this.#commit(this.#writer, calls);
-  }
-
-  /** Discards the snapshot unless it is committed. Later calls have no effect. */
-  discard(): void {
-    if (this.#isDiscarded) return;
-    this.#isDiscarded = true;
-    if ('source' in this.#kind) this.#kind.source.close();
-    else this.#sink?.abandon();
-    if (!this.isCommitting) this.#writer?.discard();
-    this.#noteWritten(Number.POSITIVE_INFINITY);
-  }
-
-  /** Returns null if no chunk is available yet. */
-  #nextChunk(): Uint8Array | null {
-    if ('source' in this.#kind) {
-      const ahead = this.#ahead.subarray(0, this.#aheadBytes);
-      this.#aheadBytes = 0;
-      return ahead.length > 0 ? ahead : this.#readSource();
-    }
-    const chunk = this.#chunks.shift();
-    if (chunk === undefined) return null;
-    this.#sink ??= this.#kind.openSink();
-    this.#sink.write(chunk);
-    return chunk;
-  }
-
   #readSource(): Uint8Array | null {
-    if (!('source' in this.#kind) || this.#hasEnded) return null;
-    const chunk = this.#kind.source.next();
-    this.#hasEnded = chunk === null;
+    const chunk = this.hasEnded ? null : this.#source.next();
+    this.hasEnded = chunk === null;
     return chunk;
   }
 
-  #append(writer: SnapshotWriter, chunk: Uint8Array, calls: JobCalls): void {
-    const isBurst = this.#isBurst(chunk.length);
-    const appended = writer.append(chunk) ?? undefined;
-    const onAppended = () => {
-      calls.appended(isBurst);
-      this.#noteWritten(chunk.length);
-    };
-    if (appended === undefined) return onAppended();
-    this.isBusy = true;
-    appended.then(
-      () => this.#continue(onAppended),
-      (cause: unknown) => this.#continue(() => calls.failed(cause)),
-    );
-  }
-
-  /**
-   * Only local snapshots are throttled, to leave disk bandwidth and CPU for clients. A snapshot from the
-   * leader is not, because this server cannot catch up until it is complete.
-   */
-  #isBurst(bytes: number): boolean {
-    if (!('source' in this.#kind)) return false;
+  /** Counts written bytes. Returns true if a pause is due. */
+  endsBurst(bytes: number): boolean {
     this.#unpausedBytes += bytes;
     if (this.#unpausedBytes < BURST_BYTES) return false;
     this.#unpausedBytes = 0;
     return true;
   }
 
-  #commit(writer: SnapshotWriter, calls: JobCalls): void {
-    this.isBusy = true;
-    this.isCommitting = true;
-    writer.commit().then(
-      (metadata) => this.#concludeCommit(() => calls.committed(metadata)),
-      (cause: unknown) => this.#concludeCommit(() => calls.failed(cause)),
-    );
+  close(): void {
+    this.#source.close();
+  }
+}
+
+/** One chunk of the usual size is no backlog, so that the disk and the network can work at the same time. */
+const BUFFERED_BYTES = 256 * 1024;
+
+/**
+ * The chunks of the leader. Each goes both to the disk and to the sink that restores the state machine. They
+ * are not throttled, because this server cannot catch up until it has all of them.
+ */
+class ReceivedChunks {
+  hasEnded = false;
+  readonly #openSink: () => SnapshotSink;
+  #sink: SnapshotSink | undefined;
+  readonly #unwritten: Uint8Array[] = [];
+  #receivedBytes = 0;
+  #writtenBytes = 0;
+  /** In order. Each is called when `#writtenBytes` reaches its `bytes`. */
+  readonly #waiters: { readonly bytes: number; readonly onWritten: () => void }[] = [];
+
+  constructor(openSink: () => SnapshotSink) {
+    this.#openSink = openSink;
   }
 
-  /** A discarded job does not continue. */
-  #continue(next: () => void): void {
-    this.isBusy = false;
-    if (!this.#isDiscarded) next();
+  add(chunk: Uint8Array): void {
+    assert(!this.hasEnded, 'the core adds no chunk to a snapshot that it has saved');
+    this.#unwritten.push(chunk);
+    this.#receivedBytes += chunk.length;
   }
 
-  #concludeCommit(next: () => void): void {
-    this.isBusy = false;
-    this.isCommitting = false;
-    next();
+  /** Returns null if no chunk is available yet. */
+  next(): Uint8Array | null {
+    const chunk = this.#unwritten.shift();
+    if (chunk === undefined) return null;
+    this.#sink ??= this.#openSink();
+    this.#sink.write(chunk);
+    return chunk;
+  }
+
+  get hasBacklog(): boolean {
+    return this.#receivedBytes - BUFFERED_BYTES > this.#writtenBytes;
+  }
+
+  afterBacklog(onWritten: () => void): void {
+    this.#waiters.push({ bytes: this.#receivedBytes - BUFFERED_BYTES, onWritten });
+  }
+
+  noteWritten(bytes: number): void {
+    this.#writtenBytes += bytes;
+    while (this.#waiters[0] !== undefined && this.#waiters[0].bytes <= this.#writtenBytes)
+      this.#waiters.shift()?.onWritten();
+  }
+
+  restore(): void {
+    defined(this.#sink).finish();
+  }
+
+  close(): void {
+    this.#sink?.abandon();
   }
 }

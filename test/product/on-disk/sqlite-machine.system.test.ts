@@ -189,6 +189,54 @@ it('a migration that fails only with rows is undone, and can be corrected', asyn
   expect(query('SELECT tag, email FROM accounts')).toEqual([{ tag: null, email: null }]);
 });
 
+const toCents = [sql`UPDATE accounts SET balance = balance * 100`];
+const addTag = [sql`ALTER TABLE accounts ADD tag TEXT`];
+
+it('a migration that is inserted before one that has run is refused, and nothing runs twice', async () => {
+  const { session, query } = await savedWith('Ann');
+  await migrate(session, [...migrations, toCents]);
+
+  const inserted = migrate(session, [...migrations, addTag, toCents]);
+
+  await expect(inserted).rejects.toThrow('Migration 2 differs');
+  await migrate(session, [...migrations, toCents, addTag]);
+  expect(query('SELECT balance, tag FROM accounts')).toEqual([{ balance: 100, tag: null }]);
+});
+
+it('of two programs that append different migrations at once, one is refused', async () => {
+  const { session } = await open();
+
+  const results = await Promise.allSettled(
+    [toCents, addTag].map((last) => migrate(session, [...migrations, last])),
+  );
+
+  expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+});
+
+it('a rollback, other indentation and other values do not count as an edit of a migration', async () => {
+  const { session, query } = await open();
+  await migrate(session, [...migrations, [sql`INSERT INTO accounts VALUES ('Ann', ${1})`]]);
+
+  await migrate(session, migrations);
+  await migrate(session, [...migrations, [sql` INSERT INTO accounts\n  VALUES ('Ann', ${2})\n`]]);
+
+  expect(query('SELECT balance FROM accounts')).toEqual([{ balance: 1 }]);
+});
+
+it.each(['DROP TABLE raft_migrations', 'DELETE FROM raft_migrations WHERE number = 2'])(
+  'a migration that has run without a hash gets that of the next program: %s',
+  async (forget) => {
+    const { session, apply, query } = await savedWith('Ann');
+    await migrate(session, [...migrations, addTag]);
+    apply(forget);
+
+    await migrate(session, [...migrations, toCents]);
+
+    expect(query('SELECT balance FROM accounts')).toEqual([{ balance: 1 }]);
+    await expect(migrate(session, [...migrations, addTag])).rejects.toThrow('Migration 2 differs');
+  },
+);
+
 it('a start refuses a truncated file', async () => {
   const { machine, directory } = await savedWith('Ann');
   const bytes = machine.size();

@@ -45,6 +45,15 @@ function refuseWords(text: string): void {
   );
 }
 
+/** SQLite renames duplicates in a subquery to `id:1` up to `id:4`, and gives further ones random numbers. */
+function refuseRandomNames(columns: readonly { name?: unknown }[]): void {
+  const names = columns.map(({ name }) => String(name).toLowerCase());
+  const stemOf = (name: string) => name.replace(/:\d+$/, '');
+  for (const stem of names.filter((name) => name.endsWith(':4')).map(stemOf))
+    if (names.filter((name) => stemOf(name) === stem).length > 5)
+      throw new Refusal(`six or more columns named ${stem} would get random names. Name them with AS.`);
+}
+
 /** Has SQLite's own functions, which a connection cannot get back once it has replaced them. */
 const plain = new sqlite.DatabaseSync(':memory:', { readBigInts: true });
 const calculators = new Map<string, StatementSync>();
@@ -256,6 +265,7 @@ export class Guards {
     if (this.#refusal !== null) throw this.#refusal;
     if (mode === 'command') {
       this.#refuseContentOption(text);
+      this.#unguarded(() => this.#refuseRandomNamesInNewTables());
       for (const table of tables) this.#unguarded(() => this.#refuseLargestRowid(table));
     }
     if (typeof failure !== 'string' || rows.length > 0) return rows;
@@ -301,6 +311,7 @@ export class Guards {
     // SQLite prepares a cached statement again after a query, under the authorizer. So it must pass now, or
     // only the members that have served a query would refuse it.
     if (counted !== sourceSQL) statement = this.#prepareGuarded(counted, tables);
+    if (mode === 'command') refuseRandomNames(statement.columns());
     statement.setReadBigInts(true);
     const dryText = mode === 'command' ? this.#unguarded(() => dryRunOf(counted, this.#db)) : null;
     const dryRun = dryText === null ? null : this.#prepareGuarded(dryText, tables);
@@ -372,6 +383,12 @@ export class Guards {
         `In its triggers, replace the 'delete' command with DELETE FROM ${table.name} ` +
         "WHERE rowid = the old row's key.",
     );
+  }
+
+  #refuseRandomNamesInNewTables(): void {
+    for (const { code, name } of this.#changes)
+      if (code === SQLITE_CREATE_TABLE)
+        refuseRandomNames(this.#db.prepare('SELECT name FROM pragma_table_info(?)').all(name));
   }
 
   #callFunction(name: string, values: SQLOutputValue[]): SQLOutputValue {

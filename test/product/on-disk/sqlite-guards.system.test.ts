@@ -115,3 +115,31 @@ it.each([
 
   expect(stderr).toContain('Use Node.js 24.16 or later');
 });
+
+const withIds = (count: number) => `SELECT * FROM (SELECT ${Array(count).fill('1 AS id')})`;
+
+it.each(['CREATE TABLE copy AS %', '%', 'SELECT * FROM wide'])(
+  'a command may not store or return six columns of one name, which SQLite names at random: %s',
+  async (form) => {
+    const { apply, query } = await open();
+    apply(`CREATE VIEW wide AS ${withIds(6)}`);
+
+    expect(apply(form.replace('%', withIds(6))).error).toContain('Name them with AS');
+
+    expect(() => query('SELECT * FROM copy')).toThrow('no such table');
+  },
+);
+
+it('columns of one name are accepted unless a command stores or returns a random name', async () => {
+  const { apply, query } = await open();
+  const times = ['00', '10', '20', '30', '40', '50'].map((minute) => `"10:${minute}"`);
+
+  const result = apply(
+    `CREATE TABLE five AS ${withIds(5)}`,
+    `CREATE TABLE slots (${times})`,
+    `SELECT id FROM (${withIds(6)})`,
+  );
+
+  expect(result).toEqual({ rows: [[], [], [{ id: 1 }]] });
+  expect(query(withIds(6))).toMatchObject([{ id: 1 }]);
+});

@@ -58,9 +58,8 @@ class PlainSqlite {
       ...values.map((value) => (Number.isInteger(value) ? BigInt(`${value}`) : value)),
     );
     this.#db.exec(text.slice(statement.sourceSQL.length));
-    // JSON has no negative zero and no infinity.
-    const asJson = (value: unknown) =>
-      typeof value === 'number' ? JSON.parse(JSON.stringify(value)) : value;
+    // JSON has no negative zero.
+    const asJson = (value: unknown) => (value === 0 ? 0 : value);
     return rows.map((row: object) =>
       Object.fromEntries(Object.entries(row).map(([name, value]) => [name, asJson(narrow(value))])),
     );

@@ -143,3 +143,13 @@ it('columns of one name are accepted unless a command stores or returns a random
   expect(result).toEqual({ rows: [[], [], [{ id: 1 }]] });
   expect(query(withIds(6))).toMatchObject([{ id: 1 }]);
 });
+
+it('an infinite number in a result is not mistaken for NULL', async () => {
+  const { apply, query } = await open();
+  const text = 'SELECT 1e308 * 10 AS high, -1e308 * 10 AS low';
+
+  const rows = [{ high: Number.POSITIVE_INFINITY, low: Number.NEGATIVE_INFINITY }];
+
+  expect(query(text)).toEqual(rows);
+  expect(apply(text)).toEqual({ rows: [rows] });
+});

@@ -337,3 +337,36 @@ it('an older message to an actor that a newer version has started waits for migr
 
   expect(await problemsOf(newer)).toMatchObject([{ id: 'a', message: expect.stringMatching(/migrateData/) }]);
 });
+
+describe('list', () => {
+  const older = createMachine({ id: 'm', context: { amount: 5 }, initial: 'new', states: { new: {} } });
+  const open = { initial: 'idle', states: { idle: {} } };
+  const newer = createMachine({ id: 'm', context: { amount: 0 }, initial: 'open', states: { open } });
+  const migrate: ActorsOptions['migrate'] = ({ context }) => ({
+    value: 'open',
+    context: { amount: context.amount * 100 },
+  });
+
+  it('converts the actors of a lower version, and finds them in their new state', async () => {
+    const cluster = await startCluster();
+    await openActors(cluster, older).start('a');
+    const actors = openActors(cluster, newer, { version: 2, migrate });
+    await actors.start('b');
+
+    const listed = await all(actors.list({ state: { open: 'idle' } }));
+
+    expect(listed).toEqual([
+      { id: 'a', value: { open: 'idle' }, context: { amount: 500 }, status: 'active' },
+      { id: 'b', value: { open: 'idle' }, context: { amount: 0 }, status: 'active' },
+    ]);
+  });
+
+  it('refuses an actor of a higher version, whose state and context it would misread', async () => {
+    const cluster = await startCluster();
+    await openActors(cluster, newer, { version: 2, migrate }).start('a');
+
+    const listed = all(openActors(cluster, older).list({ state: 'new' }));
+
+    await expect(listed).rejects.toThrow('Cannot list m/a: version 2');
+  });
+});

@@ -1,7 +1,15 @@
 /** Starting, sending, reading, timers and messages. */
 
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import { type AnyActorRef, assign, createMachine, type InspectionEvent, sendTo, setup } from 'xstate';
+import {
+  type AnyActorRef,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  type InspectionEvent,
+  sendTo,
+  setup,
+} from 'xstate';
 import { openActors } from '../../../runtime/entry-points/actors.ts';
 import { all, DAY_MS, isDone, newShop, startCluster, startWorker } from './opened-actors.ts';
 
@@ -234,5 +242,62 @@ describe('readers', () => {
     await orders.send('a', { type: 'add', cents: 1 });
 
     expect(seen).toEqual(['@xstate.actor order/a', ...Array(2).fill('@xstate.snapshot order/a add')]);
+  });
+});
+
+describe('an event that only a newer chart has', () => {
+  const chartWith = (waiting: object, cancelled: object = {}): AnyStateMachine =>
+    createMachine({ id: 'm', initial: 'waiting', states: { waiting, cancelled } });
+  const cancel = { type: 'cancel' };
+  const cancellable = chartWith({ on: { cancel: 'cancelled' } });
+  const route = { type: 'xstate.route', to: '#cancelled' };
+  const invoke = { src: createMachine({ on: { cancel: {} } }) };
+
+  it.each<[string, AnyStateMachine, AnyStateMachine, { type: string }]>([
+    ['no transition', chartWith({}), cancellable, cancel],
+    ['another wildcard', chartWith({ on: { 'pay.*': {} } }), cancellable, cancel],
+    ['it only in a child', chartWith({ invoke }), chartWith({ invoke, on: { cancel: 'cancelled' } }), cancel],
+    [
+      'another route',
+      chartWith({ id: 'w', route: {} }),
+      chartWith({}, { id: 'cancelled', route: {} }),
+      route,
+    ],
+  ])('is refused, and keeps its key, if the chart has %s', async (_, before, after, event) => {
+    const cluster = await startCluster();
+    const [older, newer] = [openActors(cluster, before), openActors(cluster, after)];
+    await older.start('a');
+
+    const sent = older.send('a', event, { key: 'k' });
+
+    await expect(sent).rejects.toMatchObject({ name: 'ChartChangedError', outcome: 'refused' });
+    expect((await newer.send('a', event, { key: 'k' })).value).toBe('cancelled');
+  });
+
+  it.each([0, 150])('is not refused if it has been applied, %i keys ago', async (count) => {
+    const cluster = await startCluster();
+    const newer = openActors(cluster, cancellable);
+    await newer.start('a');
+    await newer.send('a', cancel, { key: 'k' });
+    await Promise.all(Array.from({ length: count }, (_, at) => newer.send('a', cancel, { key: `${at}` })));
+
+    const retried = await openActors(cluster, chartWith({})).send('a', cancel, { key: 'k' });
+
+    expect(retried.value).toBe('cancelled');
+  });
+
+  const isCancel = ({ event }: { event: { type: string } }) => event.type === 'cancel';
+
+  it.each<[string, AnyStateMachine, { type: string }]>([
+    ['another state has it', chartWith({}, { on: { cancel: 'waiting' } }), cancel],
+    ['an empty transition has it', chartWith({ on: { cancel: {} } }), cancel],
+    ['a wildcard has it', chartWith({ on: { '*': {} } }), cancel],
+    ['an always takes it', chartWith({ always: { guard: isCancel, target: 'cancelled' } }), cancel],
+    ['a guard blocks its route', chartWith({}, { id: 'cancelled', route: { guard: () => false } }), route],
+  ])('is not assumed if %s', async (_, chart, event) => {
+    const actors = openActors(await startCluster(), chart);
+    await actors.start('a');
+
+    await expect(actors.send('a', event, { key: 'k' })).resolves.toMatchObject({ status: 'active' });
   });
 });

@@ -36,9 +36,15 @@ const OPEN_SESSION_ATTEMPTS = 3;
 const PROMPT_ATTEMPTS = 3;
 const MAX_PAUSE_MS = 200;
 
+/**
+ * Proposes a command that has the store's prefix and a session envelope. `parsed` is its request, if the
+ * caller has that, so that a member in the same process need not decode it.
+ */
+export type Propose = (command: Uint8Array, abort?: Abort, parsed?: KvCommand) => Promise<Uint8Array>;
+
 export interface SharedStoreDependencies {
   readonly clock: Clock;
-  readonly propose: (command: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
+  readonly propose: Propose;
   readonly read: (query: Uint8Array, abort?: Abort) => Promise<Uint8Array>;
   /** The end of each `uniqueName`. Default: none. */
   readonly nameSuffix?: string;
@@ -86,7 +92,7 @@ export class SharedStore {
     const key = command.kind === 'txn' ? comparedKey(command.comparisons) : undefined;
     const asRetry = command.kind === 'call' ? retriesOf(command) : undefined;
     const node = this.#withBackoff((bytes) => {
-      const send = () => this.#send('command', forStore(bytes), abort);
+      const send = () => this.#send('command', forStore(bytes), abort, command);
       return this.turnFor(bytes)?.then(send) ?? send();
     });
     for (;;) {
@@ -191,9 +197,14 @@ export class SharedStore {
   }
 
   /** Unlike `relay`, it does not wait for the node after an abort, so that the session can move on. */
-  #send(kind: 'command' | 'query', bytes: Uint8Array, abort: Abort | undefined): Promise<Uint8Array> {
-    const send = kind === 'command' ? this.#dependencies.propose : this.#dependencies.read;
-    return abort?.send(kind, () => send(bytes, abort)) ?? send(bytes);
+  #send(
+    kind: 'command' | 'query',
+    bytes: Uint8Array,
+    abort: Abort | undefined,
+    parsed?: KvCommand,
+  ): Promise<Uint8Array> {
+    const send: Propose = kind === 'command' ? this.#dependencies.propose : this.#dependencies.read;
+    return abort?.send(kind, () => send(bytes, abort, parsed)) ?? send(bytes, abort, parsed);
   }
 
   #openSession(): Promise<ClientSession> {

@@ -3,6 +3,7 @@
 import { isWellFormedText, readUtf8, utf8Encoder, utf8Length } from '../../generated/messages/utf8.ts';
 import { formatValue } from '../base/format-value.ts';
 import { invalidArgument, type TypesOf } from '../base/option-checks.ts';
+import { MAX_SHARED_BYTES, SharedBuffer } from '../base/shared-buffer.ts';
 import { type ByteString, byteString, bytesOf, keyAfter } from '../store/byte-string.ts';
 import type { KeyRange } from '../store/requests.ts';
 
@@ -32,6 +33,18 @@ export function checkName(what: string, text: unknown): void {
 }
 
 export const bytesOfText = (text: string): Uint8Array => utf8Encoder.encode(text);
+
+const buffer = new SharedBuffer();
+
+/**
+ * Like {@link bytesOfText}, for bytes that are soon copied or dropped. Short ASCII texts share a buffer,
+ * because a buffer for each costs more than its encoding.
+ */
+export function sharedBytesOfText(text: string): Uint8Array {
+  if (text.length > MAX_SHARED_BYTES) return bytesOfText(text);
+  const bytes = buffer.allocate(text.length);
+  return utf8Encoder.encodeInto(text, bytes).read === text.length ? bytes : bytesOfText(text);
+}
 
 /** The inverse of {@link bytesOfText}. Empty if the bytes are not UTF-8. */
 export const textOfBytes = (bytes: Uint8Array): string => readUtf8(bytes) ?? '';

@@ -9,6 +9,9 @@
 import { claimHeadroom } from '../base/headroom.ts';
 import { SharedBuffer } from '../base/shared-buffer.ts';
 import { isBytes } from '../base/value-kinds.ts';
+import { plainPayloadIn } from '../raft/sessions/envelope.ts';
+import { decodeCommand } from '../store/request-encoding.ts';
+import type { PutRequest } from '../store/requests.ts';
 
 const PREFIX = Uint8Array.of(
   ...[0xb0, 0xef, 0xd3, 0x54, 0x30, 0x84, 0xd7, 0x1a],
@@ -48,6 +51,16 @@ export function isForStore(request: Uint8Array): boolean {
 /** The request as it was before {@link forStore} or {@link forMachine} marked it. */
 export function withoutMark(request: Uint8Array): Uint8Array {
   return request.subarray(PREFIX_BYTES + 1);
+}
+
+/**
+ * The put in a command for the store that has no session, such as the renewal of a lock. Every command is
+ * tested for that several times, so the others are told by one byte.
+ */
+export function plainPutIn(command: Uint8Array): PutRequest | undefined {
+  const payload = hasPrefix(command) && isForStore(command) && plainPayloadIn(command, PREFIX_BYTES + 1);
+  const request = payload ? decodeCommand(payload) : undefined;
+  return request?.kind === 'put' ? request : undefined;
 }
 
 /** A new copy of the prefix. */

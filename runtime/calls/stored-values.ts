@@ -3,7 +3,7 @@
 import { lenientJson } from '../base/json-values.ts';
 import { invalidArgument } from '../base/option-checks.ts';
 import { compareBytes } from '../store/byte-string.ts';
-import { bytesOfText, textOfBytes } from './store-keys.ts';
+import { sharedBytesOfText, textOfBytes } from './store-keys.ts';
 
 /** Compares two encoded values. Undefined stands for a key that does not exist. */
 export function isSame(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
@@ -31,7 +31,7 @@ export function updatedValue(
 
 /** Throws InvalidOptionsError if JSON cannot represent the value without loss. */
 export function encode(value: unknown): Uint8Array {
-  return bytesOfText(lenientJson(value));
+  return sharedBytesOfText(lenientJson(value));
 }
 
 export function decode<Value>(value: Uint8Array): Value {

@@ -4,7 +4,7 @@
  */
 
 import { crc32 } from '../base/checksum.ts';
-import { bytesOfText, keyOfText, keyUnder, textOfKey } from '../calls/store-keys.ts';
+import { keyOfText, keyUnder, sharedBytesOfText, textOfKey } from '../calls/store-keys.ts';
 import { type ByteString, EMPTY_KEY } from '../store/byte-string.ts';
 import type { NewShard, ShardRecord, TableRecord } from './table-record.ts';
 
@@ -28,7 +28,7 @@ export function shardKeyOf(table: Sharding, key: string): ByteString {
 /** The bytes that precede the key in its shard key. */
 export function slotOf(table: Sharding, key: string): ByteString {
   if (table.splitBy === 'range') return EMPTY_KEY;
-  const prefix = bytesOfText(keyPrefix(table, key));
+  const prefix = sharedBytesOfText(keyPrefix(table, key));
   return encodeSlot(crc32(prefix, 0, prefix.length) % SLOTS) as ByteString;
 }
 

@@ -5,10 +5,8 @@
  */
 
 import { type LockMode, modesConflict } from '../../../generated/lock-vocabulary.ts';
-import { decodeCommand as decodeEnvelope } from '../../raft/sessions/envelope.ts';
 import { deletion, ifAbsent, put, touch } from '../../store/build-requests.ts';
 import type { ByteString } from '../../store/byte-string.ts';
-import { decodeCommand } from '../../store/request-encoding.ts';
 import type { KeyRange, KvCommand } from '../../store/requests.ts';
 import {
   afterPrefix,
@@ -20,7 +18,7 @@ import {
   textOfBytes,
   textOfKey,
 } from '../store-keys.ts';
-import { hasPrefix, isForStore, withoutMark } from '../store-prefix.ts';
+import { plainPutIn } from '../store-prefix.ts';
 
 export const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 
@@ -97,9 +95,8 @@ function conflictingKeys(key: ByteString): KeyRange {
 
 /** The key of the request that a command for the log renews, if it is a renewal. */
 export function renewedKeyIn(command: Uint8Array): ByteString | undefined {
-  const envelope = hasPrefix(command) && isForStore(command) ? decodeEnvelope(withoutMark(command)) : null;
-  const request = envelope?.kind === 'plain' ? decodeCommand(envelope.payload) : undefined;
-  return request?.kind === 'put' && request.ignoreValue && isLockKey(request.key) ? request.key : undefined;
+  const request = plainPutIn(command);
+  return request?.ignoreValue && isLockKey(request.key) ? request.key : undefined;
 }
 
 export interface LockCommand {

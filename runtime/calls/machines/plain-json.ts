@@ -1,7 +1,7 @@
 /** The encoding of the arguments, results and values of typed machines. base/json-values.ts has the rules. */
 
 import { strictJson } from '../../base/json-values.ts';
-import { bytesOfText, textOfBytes } from '../store-keys.ts';
+import { sharedBytesOfText, textOfBytes } from '../store-keys.ts';
 
 type NotJson =
   | bigint
@@ -33,7 +33,7 @@ type JsonFields<Value> = { readonly [Key in keyof Value]: Json<Value[Key]> };
 
 /** Undefined is encoded as no bytes. Throws TypeError, whose message calls the value `what`. */
 export function encodePlain(value: unknown, what: string): Uint8Array {
-  return bytesOfText(strictJson(value, what));
+  return sharedBytesOfText(strictJson(value, what));
 }
 
 export function decodePlain(bytes: Uint8Array): unknown {

@@ -83,6 +83,10 @@ export function encodeCommand(command: SessionCommand): Uint8Array {
   return bytes;
 }
 
+/** The payload of a command without a session that begins at `start`. Looks at no other command. */
+export const plainPayloadIn = (bytes: Uint8Array, start: number): Uint8Array | undefined =>
+  kinds[bytes[start] ?? -1] === 'plain' ? bytes.subarray(start + 1) : undefined;
+
 /** Null if the bytes are not a command. The payload is a view of the bytes. */
 export function decodeCommand(bytes: Uint8Array, acceptsSalt = false): SessionCommand | null {
   const kind = kinds[bytes[0] ?? -1];

@@ -134,6 +134,8 @@ export class KeyValueMachine implements StateMachine {
   #appliedBytes = 0;
   /** The sliced command in progress, if any. */
   #unfinished: SlicedRequest | undefined;
+  /** True only within `withoutHistory`. */
+  #omitsHistory = false;
 
   constructor(options: KeyValueMachineOptions = {}) {
     validateOptions('KeyValueMachine', options, machineOptions);
@@ -210,6 +212,16 @@ export class KeyValueMachine implements StateMachine {
   /** Versions that are compacted while the snapshot is open are freed when it is closed. */
   snapshot(): SnapshotSource {
     return this.#snapshotOf(this.#state);
+  }
+
+  /** @internal The snapshots that `take` begins have no overwritten or deleted values. */
+  withoutHistory<Result>(take: () => Result): Result {
+    this.#omitsHistory = true;
+    try {
+      return take();
+    } finally {
+      this.#omitsHistory = false;
+    }
   }
 
   /**
@@ -355,7 +367,12 @@ export class KeyValueMachine implements StateMachine {
   #snapshotOf(state: MachineState): SnapshotSource {
     this.#finishAbandoned();
     const onClose = () => this.#sweepReleased(state.store);
-    return new KeyValueSnapshot({ ...state, checksum: this.#checksum, onClose });
+    return new KeyValueSnapshot({
+      ...state,
+      checksum: this.#checksum,
+      omitsHistory: this.#omitsHistory,
+      onClose,
+    });
   }
 
   #useStore(): void {

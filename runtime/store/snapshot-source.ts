@@ -17,7 +17,7 @@ import type { Announcement } from './results.ts';
 import { SectionWriter } from './section-writer.ts';
 import { ITEM, PREFACES } from './snapshot-format.ts';
 import { KeyValueRestoration } from './snapshot-sink.ts';
-import type { Hold } from './store-holds.ts';
+import type { Hold, ReadView } from './store-holds.ts';
 
 const RECORDS_AT_A_TIME = 128;
 /**
@@ -36,6 +36,8 @@ export interface SnapshotOptions {
   readonly alarms: ReadonlySet<bigint>;
   readonly auth: AuthState;
   readonly checksum: Checksum;
+  /** If true, it has only the live values, as if its latest revision had been compacted. */
+  readonly omitsHistory?: boolean;
   /** Called once, after the snapshot has released its hold on the store. */
   readonly onClose: () => void;
 }
@@ -63,20 +65,22 @@ export class KeyValueSnapshot implements SnapshotSource {
     const alarms = new Set([...options.alarms].sort((one, other) => (one < other ? -1 : 1)));
     const sections = new SectionWriter(checksum, PREFACES[formatOf({ store, alarms, auth }) - 1]);
     const leases = store.leases.isUsed ? store.leases.hold() : undefined;
+    const hold = store.hold();
     this.#state = {
       store,
-      hold: store.hold(),
+      hold,
+      bounds: options.omitsHistory ? { ...hold, compactRevision: hold.revision } : hold,
       announced,
       alarms,
       leases,
       auth: auth.isUsed ? auth.contents() : undefined,
-      listed: store.listed.upTo(store.readView.revision),
+      listed: options.omitsHistory ? [] : store.listed.upTo(store.readView.revision),
       toSort: store.listed.toSort,
       sections,
       visited: 0,
     };
     this.#writing = write(this.#state);
-    const { hold, listed } = this.#state;
+    const { listed } = this.#state;
     // While a sliced command is partly applied, the store has other keys than its snapshot.
     const liveKeys = store.revision === hold.revision ? store.count(ALL_KEYS) : undefined;
     this.#readBack = new KeyValueRestoration(
@@ -129,6 +133,8 @@ export class KeyValueSnapshot implements SnapshotSource {
 interface SnapshotState {
   readonly store: KeyValueStore;
   readonly hold: Hold;
+  /** The revisions that the snapshot has. The hold has them too. */
+  readonly bounds: ReadView;
   readonly announced: Announced;
   /** Sorted by member id. */
   readonly alarms: ReadonlySet<bigint>;
@@ -147,10 +153,10 @@ interface SnapshotState {
 
 /** Yields whenever a section is full, and after visiting many keys. */
 function* write(state: SnapshotState): Generator<void, void> {
-  const { sections, hold } = state;
+  const { sections, bounds } = state;
   sections.byte(ITEM.state);
-  sections.integer(hold.revision);
-  sections.integer(hold.compactRevision);
+  sections.integer(bounds.revision);
+  sections.integer(bounds.compactRevision);
   yield* writeAnnouncements(state);
   yield* writeAlarms(state);
   yield* writeLeases(state);
@@ -244,9 +250,9 @@ function* recordsOf({ store, hold }: SnapshotState): Generator<KeyRecord, void> 
 
 /** Writes a key with its versions in the snapshot. Returns the number of versions. */
 function* writeRecord(state: SnapshotState, record: KeyRecord): Generator<void, number> {
-  const { sections, hold, store } = state;
+  const { sections, bounds, store } = state;
   let count = 0;
-  for (const versions = store.versionsOf(record, hold); ; ) {
+  for (const versions = store.versionsOf(record, bounds); ; ) {
     const version = versions.next();
     if (version === undefined) return count;
     if (count === 0) {

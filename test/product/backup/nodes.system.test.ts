@@ -243,3 +243,18 @@ describe('restoreBackup', () => {
     await expect(restoreBackup([file, file], newDirectory())).rejects.toThrow('Pass a single backup');
   });
 });
+
+it('a backup has no value that was overwritten or deleted before it', async () => {
+  const node = await singleNode();
+  const secrets = openMap<string>(node, 'secrets');
+  for (const key of ['changed', 'deleted']) await secrets.set(key, 'old password');
+  await secrets.set('changed', 'new password');
+  await secrets.delete('deleted');
+
+  const file = await backupOf(node);
+
+  expect(readFileSync(file, 'latin1').match(/\w{3} password/g)).toEqual(['new password']);
+  const [restored] = await (await LibraryCluster.restored(file, 'a')).nodes(withCounter);
+  const entries = await whenPossible(() => openMap(restored, 'secrets').entries());
+  expect([...entries]).toEqual([['changed', 'new password']]);
+});

@@ -2,7 +2,7 @@
 
 import { defined } from '../base/assert.ts';
 import { InvalidOptionsError, type NodeStoppedError, type RaftError } from '../base/errors.ts';
-import { isTransientFailure, OWN_GROUPS, type RaftHost } from '../groups/raft-host.ts';
+import { INTERNAL_PREFIX, isTransientFailure, type RaftHost } from '../groups/raft-host.ts';
 import type { RaftNode } from '../member/raft-node.ts';
 import { DamagedStorageError } from '../raft/storage/storage-errors.ts';
 import type { HostContext, OpenShard } from './host-context.ts';
@@ -14,7 +14,7 @@ import { watchState } from './shard-state.ts';
 import { activeShards, isBusy, type NewShard, type TableRecord } from './table-record.ts';
 
 /** The name of a shard's group is this prefix followed by the shard id. */
-export const SHARD_GROUP_PREFIX = `${OWN_GROUPS}part/`;
+export const SHARD_GROUP_PREFIX = `${INTERNAL_PREFIX}part/`;
 /** How long a shard is kept after its whole range has migrated, for hosts with a stale table record. */
 const RETENTION_MS = 60_000;
 /** How long a new shard may take to open and to elect its first leader. */
@@ -114,7 +114,7 @@ export class LocalReplicas {
   async #open(replica: Replica): Promise<OpenShard> {
     const { name, id, members } = replica;
     const tables = this.#tables;
-    const node = await this.#host.openOwnGroup(`${SHARD_GROUP_PREFIX}${id}`, {
+    const node = await this.#host.openInternalGroup(`${SHARD_GROUP_PREFIX}${id}`, {
       members,
       priorities: { [defined(members[0])]: 1 },
       onFailure: (error: NodeStoppedError) => this.#onStopped(replica, error),
@@ -217,6 +217,6 @@ export class LocalReplicas {
     const isDropped = tables.record(this.#replicas.get(id)?.name ?? '')?.isDropped === true;
     if (!isDropped && tables.space.isScanned(id)) return this.#retire(id);
     this.#replicas.delete(id);
-    await this.#host.removeOwnGroup(name);
+    await this.#host.removeReplica(name);
   }
 }

@@ -2,7 +2,7 @@
 
 import { defined } from '../../base/assert.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
-import { DIRECTORY, OWN_GROUPS } from '../../groups/raft-host.ts';
+import { DIRECTORY, INTERNAL_PREFIX } from '../../groups/raft-host.ts';
 import { descendsFrom, describeHistory, NO_ID } from '../cluster/history.ts';
 import type { StoredItem } from './backup-file.ts';
 import type { BackupHeader, GroupHeader, Header, Mark } from './backup-headers.ts';
@@ -49,7 +49,7 @@ function checkPair(one: Witness, other: Witness): void {
   };
   // Once one group shows that the files are of one cluster, another may have been deleted and created again.
   const isOneCluster = common.some((group) => sideOf(one, group).history !== null && fits(group));
-  const group = common.find((each) => !fits(each) && (!isOneCluster || each.startsWith(OWN_GROUPS)));
+  const group = common.find((each) => !fits(each) && (!isOneCluster || each.startsWith(INTERNAL_PREFIX)));
   if (group === undefined) return;
   const [mine, theirs] = [one, other].map((file) => describeHistory(sideOf(file, group).history));
   throw invalidArgument(

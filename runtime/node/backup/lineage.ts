@@ -1,7 +1,7 @@
 /** Where in which history a backup was taken, and so which files it may replace. See README.md. */
 
 import { defined } from '../../base/assert.ts';
-import { DIRECTORY, OWN_GROUPS } from '../../groups/raft-host.ts';
+import { DIRECTORY, INTERNAL_PREFIX } from '../../groups/raft-host.ts';
 import {
   descendsFrom,
   describeHistory,
@@ -76,7 +76,7 @@ export function reasonToRefuse(old: readonly Header[], next: readonly Header[]):
   const areSaved = [old, next].every(([first]) => first !== undefined && 'origin' in first);
   for (const { group, mark, later } of pairs) {
     // Once one group shows that the file is of this cluster, another may have been deleted and created again.
-    if (isOurs && !group.startsWith(OWN_GROUPS) && !isRelated(mark, later)) continue;
+    if (isOurs && !group.startsWith(INTERNAL_PREFIX) && !isRelated(mark, later)) continue;
     // A recovery must not stop at the saved file of a table that was dropped since. That file is kept.
     const reason = reasonOf(areSaved ? { ...mark, firstVersion: undefined } : mark, later);
     if (reason !== null) return reason;

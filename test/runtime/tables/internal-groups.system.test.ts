@@ -100,8 +100,8 @@ describe('a host that has only groups of the application', () => {
     const onFailure = vi.fn();
     const hosts = await OpenedHosts.stopped({ onFailure });
     const canary = await hosts.start('h3');
-    await canary.openOwnGroup(SHARED_GROUP);
-    await canary.removeOwnGroup(SHARED_GROUP);
+    await canary.openInternalGroup(SHARED_GROUP);
+    await canary.removeReplica(SHARED_GROUP);
     await hosts.stop('h3');
     await hosts.reopen();
 

@@ -136,7 +136,7 @@ describe('a table', () => {
     const hosts = await OpenedHosts.open();
     const [, two] = await hosts.table<number>('orders', { splitBy: 'range' });
     await two.set('pear', 1);
-    await hosts.host('h3').removeOwnGroup('raftchart/part/1');
+    await hosts.host('h3').removeReplica('raftchart/part/1');
     await hosts.stop('h3');
 
     const three = await openTable<number>(await hosts.start('h3'), 'orders', { splitBy: 'range' });

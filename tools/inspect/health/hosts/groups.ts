@@ -1,6 +1,6 @@
 /** Assembles the state of each group from what the hosts report about their own replicas. */
 
-import { OWN_GROUPS } from '../../../../runtime/groups/raft-host.ts';
+import { INTERNAL_PREFIX } from '../../../../runtime/groups/raft-host.ts';
 import type { GroupHealth, HostHealth, ShardKeys } from '../../../../runtime/node/metrics/host-health.ts';
 import { inOrder } from '../words.ts';
 
@@ -27,7 +27,7 @@ export interface Answers {
 type Replicas = ReadonlyMap<string, GroupHealth>;
 
 /** The directory group, which lists the shards of all tables. */
-export const DIRECTORY = `${OWN_GROUPS}tables`;
+export const DIRECTORY = `${INTERNAL_PREFIX}tables`;
 
 export function groupsOf({ fresh, old, running }: Answers): readonly Group[] {
   const answering = new Set(fresh.map(({ id }) => id));
@@ -38,7 +38,7 @@ export function groupsOf({ fresh, old, running }: Answers): readonly Group[] {
     const part = parts.get(name) ?? null;
     // Skips a shard that the directory no longer lists. After all of its keys have migrated, its group keeps
     // running for another minute.
-    if (name.startsWith(OWN_GROUPS) && name !== DIRECTORY && part === null) return [];
+    if (name.startsWith(INTERNAL_PREFIX) && name !== DIRECTORY && part === null) return [];
     const own: Replicas = replicas.get(name) ?? new Map();
     const known = newestOf(own) ?? newestOf(oldReplicas.get(name) ?? new Map());
     const voters = part === null ? (known?.voters ?? []) : [part.members];

@@ -46,11 +46,13 @@ export interface SharedStoreDependencies {
   readonly limits?: Partial<RequestLimits> | undefined;
   /** Default: a list of its own. */
   readonly writes?: PendingWrites;
+  /** Existing windows, which replace `limits` and `writes`. Default: windows of its own. */
+  readonly windows?: CallWindows | undefined;
 }
 
 export class SharedStore {
   /** @internal Where the application's calls wait. Locks and the node's own requests pass them. */
-  windows: CallWindows;
+  readonly windows: CallWindows;
   readonly #dependencies: SharedStoreDependencies;
   readonly #node: ProposingNode;
   readonly #ownAttempts: OwnAttempts;
@@ -66,7 +68,8 @@ export class SharedStore {
   constructor(dependencies: SharedStoreDependencies) {
     this.#dependencies = dependencies;
     this.#node = { propose: (command) => dependencies.propose(forStore(command)) };
-    this.windows = new CallWindows(dependencies.clock, dependencies.limits, dependencies.writes);
+    this.windows =
+      dependencies.windows ?? new CallWindows(dependencies.clock, dependencies.limits, dependencies.writes);
     this.#ownAttempts = new OwnAttempts(dependencies.clock);
   }
 

@@ -3,6 +3,7 @@
 import type { CampaignBar, LeaseLimits, ServerEvent, ServerState } from '../../generated/vocabulary.ts';
 import { bootServerState, lastLogIndex, membersOf, startDelayMs } from '../../generated/vocabulary.ts';
 import type { RaftNodeSettings } from './raft-node-options.ts';
+import type { PendingWrites } from './requests/pending-writes.ts';
 import type { DiskImage } from './storage/storage.ts';
 
 /** The admission chart, as one server sees it. */
@@ -29,6 +30,8 @@ export interface PromiseRecord {
 
 /** A server that a program has constructed itself has none of these. */
 export interface Surroundings {
+  /** The list in which the server tracks the program's writes. Default: a list of its own. */
+  readonly writes?: PendingWrites | undefined;
   readonly admission?: ServerAdmission | undefined;
   readonly restore?: (() => Pick<ServerState, 'plannedVoters' | 'awaitsOtherGroups'>) | undefined;
   readonly promises?: PromiseRecord | undefined;

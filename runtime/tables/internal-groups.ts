@@ -7,14 +7,14 @@
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError, type RaftError } from '../base/errors.ts';
 import { bytesOfText, textOfBytes } from '../calls/store-keys.ts';
-import { DIRECTORY, isTransientFailure, type RaftHost, SHARED_GROUP } from '../groups/raft-host.ts';
+import { DIRECTORY, isTransientFailure, SHARED_GROUP } from '../groups/raft-host.ts';
 import { isRestoredMarker } from '../raft/restored-marker.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
 import type { RangeResult } from '../store/results.ts';
 import { serveGroupQuorums } from './group-quorums.ts';
 import { HostRemovedError } from './host-record.ts';
-import { HostTables, SHARD_GROUP_PREFIX, tablesOfHosts } from './host-tables.ts';
+import { SHARD_GROUP_PREFIX, type TableHost } from './host-tables.ts';
 import { areSameHosts } from './planner/shared-group.ts';
 
 const CHECK_INTERVAL_MS = 1000;
@@ -31,7 +31,7 @@ interface Invitation {
 }
 
 export class InternalGroups {
-  readonly #host: RaftHost;
+  readonly #host: TableHost;
   /** The hosts that were invited on their present connection. */
   readonly #invited = new Map<NodeId, { hasDeclined: boolean }>();
   /** When the directory was first read since the start. From then on, this host knows all its shards. */
@@ -39,8 +39,8 @@ export class InternalGroups {
   /** Whether another host has said that the directory is founded. */
   #isFounded = false;
 
-  /** Call this before the host connects, or it would decline the first invitations. */
-  constructor(host: RaftHost) {
+  /** Only registers handlers, because the host is still being constructed. */
+  constructor(host: TableHost) {
     this.#host = host;
     const { links } = host;
     serveGroupQuorums(host);
@@ -51,13 +51,8 @@ export class InternalGroups {
     });
     links.watchConnections((peer) => {
       this.#invited.delete(peer);
-      this.#invite();
+      this.invite();
     });
-    host.internalGroups = {
-      due: () => this.#due(),
-      areUnused: () => this.#areUnused(),
-      onOpened: () => this.#invite(),
-    };
   }
 
   /** Opens the groups, and retries failures until the host stops. Call it once the host is connected. */
@@ -67,7 +62,7 @@ export class InternalGroups {
     for (const name of [DIRECTORY, SHARED_GROUP])
       if (host.hasGroup(name) && !host.lacksInternalGroups) this.#open(name);
     this.#readDirectory();
-    this.#invite();
+    this.invite();
     // A removed host learns of its removal when it connects, unless this host had not read of it by then.
     // If the connection is lost, the next check calls again.
     for (const peer of host.links.refused as NodeId[])
@@ -79,7 +74,7 @@ export class InternalGroups {
   #open(name: string): void {
     const host = this.#host;
     if (host.nodeOf(name) !== undefined) return;
-    const opening = name === DIRECTORY ? HostTables.open(host) : host.openSharedGroup();
+    const opening = name === DIRECTORY ? host.openTables() : host.openSharedGroup();
     opening.then(
       () => this.#readDirectory(),
       (cause: RaftError) => isTransientFailure(cause) || host.isStopped || host.stopWith(cause),
@@ -92,13 +87,11 @@ export class InternalGroups {
       this.#readAtMs ??= this.#host.clock.nowMs();
     };
     // The read fails while the directory has no leader. The next check tries again.
-    tablesOfHosts
-      .get(this.#host)
-      ?.directory.refresh()
-      .then(onRead, () => undefined);
+    this.#host.tables?.directory.refresh().then(onRead, () => undefined);
   }
 
-  #invite(): void {
+  /** Asks the other hosts to open the directory, if it is running here. */
+  invite(): void {
     const host = this.#host;
     const directory = host.nodeOf(DIRECTORY);
     if (directory?.isRunning !== true) return;
@@ -144,12 +137,12 @@ export class InternalGroups {
    * A restore creates both groups, for the id of its history and fencing tokens. A program that never uses
    * them replaces its hosts with `reconfigure` alone, so neither backups nor health may need their quorum.
    */
-  #areUnused(): boolean {
+  areUnused(): boolean {
     const host = this.#host;
     if (host.usedGroups.size > 0 || !host.hasRestoredHistory) return false;
     // A host that was added later may have tried to use them, in vain.
     if (!host.sharedVoters.some(isRestoredMarker)) return !host.hasInternalEntries;
-    const [shared, directory] = [host.nodeOf(SHARED_GROUP), tablesOfHosts.get(host)?.directory];
+    const [shared, directory] = [host.nodeOf(SHARED_GROUP), host.tables?.directory];
     if (shared?.hasUnappliedCommands !== false || !directory?.node.isRunning) return false;
     // The first snapshot brings one key, the id of the history. Until then, nothing is known.
     if ((shared.sharedStore.readLocal(firstKeys) as RangeResult).kvs.length !== 1) return false;
@@ -163,11 +156,11 @@ export class InternalGroups {
    * The internal groups that count for the host's health. One that its program does not use counts only if
    * the cluster can run it. Otherwise leftover data would hold up a rolling upgrade or a rollback for ever.
    */
-  #due(): readonly string[] {
+  due(): readonly string[] {
     const host = this.#host;
     const isDeclined = [...this.#invited.values()].some((peer) => peer.hasDeclined);
     const isLeftover =
-      host.usedGroups.size === 0 && (isDeclined || host.lacksInternalGroups || this.#areUnused());
+      host.usedGroups.size === 0 && (isDeclined || host.lacksInternalGroups || this.areUnused());
     const isDue = (name: string) => {
       const node = host.nodeOf(name);
       const isEmpty = node?.isRunning === true && node.status().lastLogIndex === 0;
@@ -178,7 +171,7 @@ export class InternalGroups {
     if (!due.includes(DIRECTORY)) return due;
     const stored =
       this.#readAtMs === null ? host.storedGroups.filter((name) => name.startsWith(SHARD_GROUP_PREFIX)) : [];
-    const replicas = tablesOfHosts.get(host)?.replicaGroups(this.#readAtMs ?? Number.POSITIVE_INFINITY);
+    const replicas = host.tables?.replicaGroups(this.#readAtMs ?? Number.POSITIVE_INFINITY);
     return [...due, ...stored, ...(replicas ?? [])];
   }
 }

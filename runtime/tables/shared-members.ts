@@ -4,10 +4,9 @@
  */
 
 import { type Configuration, membersOf } from '../../generated/vocabulary.ts';
-import type { RaftHost } from '../groups/raft-host.ts';
 import type { RaftNode } from '../member/raft-node.ts';
 import type { RequestedChange } from '../raft/requests/requested-changes.ts';
-import { HostTables } from './host-tables.ts';
+import type { HostTables, TableHost } from './host-tables.ts';
 import type { ClusterView } from './planner/cluster-view.ts';
 import { areSameHosts } from './planner/shared-group.ts';
 
@@ -16,7 +15,7 @@ const CHECK_INTERVAL_MS = 1000;
 const AWAITED_INTERVAL_MS = 100;
 
 /** Runs until the node stops. It opens the directory, so a host without tables follows the others too. */
-export async function followDirectoryMembers(host: RaftHost, node: RaftNode): Promise<void> {
+export async function followDirectoryMembers(host: TableHost, node: RaftNode): Promise<void> {
   const pause = () =>
     new Promise<void>((resolve) => host.backgroundClock.startTimer(CHECK_INTERVAL_MS, resolve));
   // A step fails during an election or another membership change, and is then planned again. Nothing awaits
@@ -24,8 +23,8 @@ export async function followDirectoryMembers(host: RaftHost, node: RaftNode): Pr
   while (node.isRunning) await takeStep(host, node).catch(pause);
 }
 
-async function takeStep(host: RaftHost, node: RaftNode): Promise<unknown> {
-  const tables = await HostTables.open(host);
+async function takeStep(host: TableHost, node: RaftNode): Promise<unknown> {
+  const tables = await host.openTables();
   const { directory } = tables;
   if (nextStep(node, tables) === null)
     return tables.changed(directory.sharedChange?.isDone === false ? AWAITED_INTERVAL_MS : CHECK_INTERVAL_MS);

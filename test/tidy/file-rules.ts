@@ -46,9 +46,10 @@ const outsideEnvironment = new RegExp(
 
 /** These choose the real machine for a public function or class, and pass it on. */
 const choosesEnvironment = new RegExp(
-  `/(${['open-node|open-host|connect|actors|restore-backup|test-cluster', 'file-storage|tcp-transport'].join(
-    '|',
-  )})\\.ts$`,
+  `/(${[
+    'open-node|open-host|connect|actors|restore-backup|test-cluster',
+    'file-storage|tcp-transport|member-parts',
+  ].join('|')})\\.ts$`,
 );
 
 const machineModule =

@@ -3,8 +3,10 @@
 import { mkdirSync } from 'node:fs';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { NodeId } from '../../generated/vocabulary.ts';
 import { onDisk, openSession, SessionMachine, type StateMachine } from '../../runtime/entry-points/node.ts';
-import { openNode, trafficWithPeer } from '../../runtime/node/open/open-node.ts';
+import { partsOfNode } from '../../runtime/node/data-directory/member-parts.ts';
+import { openNode } from '../../runtime/node/open/open-node.ts';
 import { serve, workerOptions } from '../verification/torture/worker-side.ts';
 import { importSqliteExample } from './sqlite-example.ts';
 import type { MemberOptions } from './with-servers.ts';
@@ -173,7 +175,9 @@ const calls = {
     while (node.status().snapshotIndex < lastApplied) await pause(POLL_MS);
   },
   usage() {
-    const received = Object.keys(options.peers).map((id) => trafficWithPeer(node, id)?.receivedBytes ?? 0);
+    const received = Object.keys(options.peers).map(
+      (id) => partsOfNode(node)?.transport.trafficWith(id as NodeId)?.receivedBytes ?? 0,
+    );
     const receivedBytes = received.reduce((sum, bytes) => sum + bytes);
     return { receivedBytes, peakRssBytes: 1024 * process.resourceUsage().maxRSS };
   },

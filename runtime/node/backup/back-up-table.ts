@@ -9,7 +9,7 @@ import { HostTables } from '../../tables/host-tables.ts';
 import { Table } from '../../tables/table.ts';
 import type { ShardRange } from '../../tables/table-record.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
-import { environmentOf } from '../system/system-environment.ts';
+import { environmentOf } from '../data-directory/member-parts.ts';
 import { NO_CUT } from './backup-contents.ts';
 import { BackupWriter, headerOf, type Row, replaceBackup } from './backup-file.ts';
 import { Cut } from './cut.ts';

@@ -10,8 +10,8 @@ import { pause } from '../../raft/clock/clock.ts';
 import type { ByteString } from '../../store/byte-string.ts';
 import { rowKey } from '../../tables/shard-state.ts';
 import { ShardScan, type TableAccess } from '../../tables/table-scan.ts';
+import { environmentOf, partsOf } from '../data-directory/member-parts.ts';
 import type { BackupFile } from '../system/environment.ts';
-import { environmentOf } from '../system/system-environment.ts';
 import { BackupReader, BackupWriter, type Row, writeAt } from './backup-file.ts';
 import { withRetries } from './retries.ts';
 
@@ -178,7 +178,7 @@ class Spool {
 
   static async open(host: RaftHost): Promise<Spool> {
     const { backupFiles, randomBytes } = environmentOf(host);
-    const path = join(defined(host.dataDir), `backup-${randomBytes(4).toString('hex')}.part`);
+    const path = join(defined(partsOf(host)).directory.path, `backup-${randomBytes(4).toString('hex')}.part`);
     const written = await backupFiles.open(path, 'wx', 0o600);
     try {
       return new Spool(path, written, await backupFiles.open(path, 'r'));

@@ -4,9 +4,8 @@ import { QueueFullError, RaftError } from '../../base/errors.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import type { HostTables } from '../../tables/host-tables.ts';
 import type { History } from '../cluster/history.ts';
-import { historyKeepers } from '../data-directory/history-keeper.ts';
+import { environmentOf, historyKeeperOf } from '../data-directory/member-parts.ts';
 import { historyIn, readHistory } from '../data-directory/stored-history.ts';
-import { environmentOf } from '../system/system-environment.ts';
 import type { Mark } from './backup-headers.ts';
 import { withRetries } from './retries.ts';
 
@@ -15,7 +14,7 @@ import { withRetries } from './retries.ts';
  * nothing else needs them. Rejects like `read`.
  */
 export async function historyOfGroup(member: object, node: RaftNode): Promise<History | null> {
-  const keeper = historyKeepers.get(member);
+  const keeper = historyKeeperOf(member);
   if (member === node && keeper?.history != null) return keeper.history;
   const settle = async () => await keeper?.settle(node);
   const isBusy = (cause: unknown) => cause instanceof QueueFullError && !node.status().diskIsFull;

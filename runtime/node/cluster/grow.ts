@@ -20,12 +20,13 @@ export function throwIfNothingToGrow({
   );
 }
 
-/** The options with which each node was opened. */
-export const growOptions = new WeakMap<RaftNode, { readonly peers: object; readonly grow?: boolean }>();
+export interface GrowOptions {
+  readonly peers?: object;
+  readonly grow?: boolean;
+}
 
 /** For the status of a sole member whose `peers` wait in vain to be added. Otherwise false. */
-export function growProblem(node: RaftNode): string | false {
-  const { peers = {}, grow } = growOptions.get(node) ?? {};
+export function growProblem(node: RaftNode, { peers = {}, grow }: GrowOptions = {}): string | false {
   const [own, ...members] = node.status().configuration.addresses;
   const others = Object.keys(peers).filter((id) => id !== node.id);
   if (own?.id !== node.id || members.length > 0 || others.length === 0) return false;

@@ -1,11 +1,11 @@
 /** The metrics of a member's client port. */
 
-import { clientPorts } from '../client-port/open-client-port.ts';
+import { partsOf } from '../data-directory/member-parts.ts';
 import { counter, type Metric, metric } from './metric-text.ts';
 
 /** `member` is a node or a host. Empty if it has no client port. */
 export function clientPortMetrics(member: object): readonly Metric[] {
-  const status = clientPorts.get(member)?.();
+  const status = partsOf(member)?.clients?.status;
   if (status === undefined) return [];
   const { connections, openCalls, unsentBytes, calls, failedCalls, disconnects } = status;
   return [

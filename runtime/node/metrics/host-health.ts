@@ -5,10 +5,9 @@ import type { NodeId } from '../../../generated/vocabulary.ts';
 import { invalidArgument } from '../../base/option-checks.ts';
 import { textOfKey } from '../../calls/store-keys.ts';
 import type { RaftHost } from '../../groups/raft-host.ts';
-import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../tables/host-tables.ts';
+import { SHARD_GROUP_PREFIX, tablesOf } from '../../tables/host-tables.ts';
 import type { ShardRange, TableRecord } from '../../tables/table-record.ts';
-import { historyKeepers } from '../data-directory/history-keeper.ts';
-import { optionsOfHosts } from '../open/hosts/open-host.ts';
+import { HostWithParts } from '../data-directory/member-parts.ts';
 import { counter, type Metric, metricsText } from './metric-text.ts';
 import { diskMetrics, diskSpaceMetrics } from './node-metrics.ts';
 
@@ -63,10 +62,9 @@ const GROUPS_PER_SLICE = 100;
  * change.
  */
 export async function hostHealth(host: RaftHost): Promise<string> {
-  const options = optionsOfHosts.get(host);
-  if (options === undefined)
+  const disk = HostWithParts.partsOf(Object(host))?.directory;
+  if (disk === undefined)
     throw invalidArgument('Cannot report health: the argument is not a host. Pass the result of openHost.');
-  const { dataDir } = options;
   const others = new Set(Object.keys(host.peers));
   const groups: GroupHealth[] = [];
   let isDiskFull = false;
@@ -81,19 +79,19 @@ export async function hostHealth(host: RaftHost): Promise<string> {
     for (const voter of voters.flat()) others.add(voter);
     isDiskFull ||= status.diskIsFull;
   }
-  const directory = tablesOfHosts.get(host)?.directory;
+  const directory = tablesOf(host)?.directory;
   const parts = [...(directory?.tables ?? [])].flatMap(([table, record]) => shardsOf(table, record));
   const registered = directory?.hosts ?? [];
   const removed = registered.filter(({ state }) => state === 'removed').map(({ name }) => name);
   for (const { name } of registered) others.add(name);
   for (const name of [host.id, ...removed]) others.delete(name);
   const hosts = [...others].map((id) => ({ id, isReachable: host.links.isReachable(id as NodeId) }));
-  const metrics = metricsText([cpuMetric(), diskMetrics(), ...(await diskSpaceMetrics(dataDir))]);
+  const metrics = metricsText([cpuMetric(), diskMetrics(), ...(await diskSpaceMetrics(disk.path))]);
   const { id } = host;
   const health: HostHealth = {
     ...HOST_HEALTH,
     id,
-    history: historyKeepers.get(host)?.history?.id,
+    history: disk.history.history?.id,
     hosts,
     removed,
     groups,

@@ -3,7 +3,7 @@
 import { atLeast, type TypesOf, validateOptions } from '../../base/option-checks.ts';
 import { type RaftHost, SHARED_GROUP } from '../../groups/raft-host.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
-import { tablesOfHosts } from '../../tables/host-tables.ts';
+import { tablesOf } from '../../tables/host-tables.ts';
 import { isUnderReplicated } from '../../tables/planner/problems.ts';
 import type { TableRecord } from '../../tables/table-record.ts';
 import { clientPortMetrics } from './client-metrics.ts';
@@ -55,7 +55,7 @@ export async function hostMetrics(host: RaftHost, options: HostMetricsOptions = 
 
 /** The whole cluster as this host sees it. It sends no request, so it works during an outage. */
 function tableMetrics(host: RaftHost): readonly Metric[] {
-  const tables = tablesOfHosts.get(host);
+  const tables = tablesOf(host);
   if (tables === undefined || tables.isClosed) return [];
   const view = tables.view();
   const records = [...view.desired.tables].filter(([, { isDropped }]) => !isDropped);

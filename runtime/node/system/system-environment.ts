@@ -1,4 +1,4 @@
-/** The real machine, and the environment in which each node and host runs. */
+/** The environment of the real machine. */
 
 import { existsSync } from 'node:fs';
 import * as backupFiles from 'node:fs/promises';
@@ -15,9 +15,3 @@ export const systemEnvironment: Environment = {
   lockDirectory: DirectoryLock.acquire,
   printError: (line) => console.error(line),
 };
-
-/** By the result of `openNode` or `openHost`. */
-export const environments = new WeakMap<object, Environment>();
-
-/** A node that a program has assembled itself is on the real machine. */
-export const environmentOf = (member: object): Environment => environments.get(member) ?? systemEnvironment;

@@ -12,18 +12,13 @@ export interface ProposalCallbacks {
   readonly signal?: Cancellation | undefined;
 }
 
-/**
- * The node behind each backend. Keyed by the `propose` function, so a backend that overrides `propose` still
- * sees every proposal.
- */
-export const proposingNodes = new WeakMap<EtcdBackend['propose'], RaftNode>();
-
 /** Proposes a command, and reports to callbacks, because a promise per put costs more than its log entry. */
 export function proposeFor(backend: EtcdBackend, command: Uint8Array, callbacks: ProposalCallbacks): void {
   try {
-    const node = proposingNodes.get(backend.propose);
-    // The application may have overridden the node's `propose` too.
-    if (node?.propose === RaftNode.prototype.propose) return node.proposeFor(command, callbacks);
+    const { direct } = backend;
+    // An application that has overridden the `propose` of the backend or the node must see every proposal.
+    if (direct?.propose === backend.propose && direct.node.propose === RaftNode.prototype.propose)
+      return direct.node.proposeFor(command, callbacks);
     backend.propose(command).then(
       (result) => callbacks.done(result),
       (thrown: unknown) => callbacks.failed(thrown),

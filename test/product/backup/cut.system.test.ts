@@ -7,7 +7,7 @@ import { MAX_PAUSE_MS } from '../../../runtime/groups/write-pause.ts';
 import { backUp, streamBackup } from '../../../runtime/node/backup/back-up.ts';
 import { saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { restoreTable } from '../../../runtime/node/backup/restore-table.ts';
-import { environmentOf } from '../../../runtime/node/system/system-environment.ts';
+import { environmentOf } from '../../../runtime/node/data-directory/member-parts.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { ShardScan } from '../../../runtime/tables/table-scan.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';

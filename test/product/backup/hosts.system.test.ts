@@ -13,7 +13,7 @@ import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import { restoreTable } from '../../../runtime/node/backup/restore-table.ts';
 import { saveTables } from '../../../runtime/node/backup/save-tables.ts';
-import { environmentOf } from '../../../runtime/node/system/system-environment.ts';
+import { environmentOf } from '../../../runtime/node/data-directory/member-parts.ts';
 import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';

@@ -4,20 +4,26 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import { LabelledCodec } from '../../../runtime/groups/group-messages.ts';
 import { HostClock } from '../../../runtime/groups/host-clock.ts';
+import type { RaftHostDependencies } from '../../../runtime/groups/host-dependencies.ts';
 import type { HostStorage } from '../../../runtime/groups/host-storage.ts';
 import { HostTransport } from '../../../runtime/groups/host-transport.ts';
-import { RaftHost, type RaftHostDependencies } from '../../../runtime/groups/raft-host.ts';
+import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { labelOf } from '../../../runtime/node/open/hosts/group-label.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import { MemoryStorage } from '../../../runtime/raft/storage/memory-storage.ts';
 import { MemoryNetwork, type MemoryPacket } from '../../../runtime/raft/transport/memory-transport.ts';
 import type { TableOptions } from '../../../runtime/tables/create-table.ts';
+import { TableHost } from '../../../runtime/tables/host-tables.ts';
 import { InternalGroups } from '../../../runtime/tables/internal-groups.ts';
 import { followDirectoryMembers } from '../../../runtime/tables/shared-members.ts';
 import { openTable, type Table } from '../../../runtime/tables/table.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
 
 const STEP_MS = 10;
+
+class VirtualHost extends TableHost {
+  readonly internalGroups: InternalGroups = new InternalGroups(this);
+}
 /** A call that takes longer counts as one that hangs. */
 const PATIENCE_MS = 120_000;
 
@@ -118,7 +124,7 @@ export class VirtualHosts {
     });
     const disk: MemoryDisk = { storages: [], failures: new Map() };
     this.#disks.set(name, disk);
-    const host: RaftHost = new RaftHost({
+    const host: VirtualHost = new VirtualHost({
       ...common,
       joinExisting: false,
       ...options,
@@ -128,8 +134,7 @@ export class VirtualHosts {
       transport,
       onSharedNode: (node) => void followDirectoryMembers(host, node),
     });
-    const internalGroups = new InternalGroups(host);
-    void host.connect().then(() => internalGroups.start());
+    void host.connect().then(() => host.internalGroups.start());
     return host;
   }
 }

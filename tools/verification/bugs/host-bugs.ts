@@ -169,8 +169,8 @@ const tableBugs: readonly KnownBug[] = [
     why: 'The next holder misses what it has written through other handles of the host.',
     simulation: { mode: 'tables', check: 'job writes', firstSeed: 5 },
     path: 'runtime/groups/raft-host.ts',
-    from: 'node.writes.host = this.writes;',
-    to: ';',
+    from: 'new PendingWrites(this.writes)',
+    to: 'new PendingWrites()',
   },
 ];
 

@@ -11,7 +11,7 @@ import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { type Backup, readBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { labelOf } from '../../../runtime/node/backup/backup-headers.ts';
-import { environmentOf } from '../../../runtime/node/system/system-environment.ts';
+import { environmentOf } from '../../../runtime/node/data-directory/member-parts.ts';
 import { absentMachine } from '../../../runtime/raft/absent-machine.ts';
 import { onlyKey, put, range } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';

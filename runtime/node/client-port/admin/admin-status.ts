@@ -6,12 +6,12 @@ import { RaftHost } from '../../../groups/raft-host.ts';
 import { describeProblem, type HealthProblem } from '../../../member/health.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
 import { awaitedFoundersText } from '../../../raft/requests/request-states.ts';
-import { tablesOfHosts } from '../../../tables/host-tables.ts';
+import { tablesOf } from '../../../tables/host-tables.ts';
 import { clusterStatus, type TablesStatus } from '../../../tables/tables-status.ts';
 import { LATEST_CLUSTER_VERSION } from '../../cluster/cluster-version.ts';
 import { growProblem } from '../../cluster/grow.ts';
 import type { History } from '../../cluster/history.ts';
-import { historyKeepers } from '../../data-directory/history-keeper.ts';
+import { historyKeeperOf, partsOfNode } from '../../data-directory/member-parts.ts';
 import type { PlaintextFallback, TcpTransport } from '../../transport/tcp-transport.ts';
 import { actorProblems } from './actor-calls.ts';
 import { awaitedFoundersOf, healthOfMembers, versionsOfMembers } from './member-health.ts';
@@ -59,7 +59,7 @@ export async function adminStatus(target: AdminTarget, atLeader: boolean): Promi
     groupStatus(target, atLeader),
     transport.plaintextFallbacks(),
   ]);
-  const admission = historyKeepers.get(target.member)?.admission;
+  const admission = historyKeeperOf(target.member)?.admission;
   // A restored server that lacks the first snapshot knows no members, and a foreign peer need not be one.
   const isNamed = (text: string) => status.problems.some((problem) => problem.includes(text));
   const mismatches = [...(admission?.mismatches().values() ?? [])].filter((text) => !isNamed(text));
@@ -80,7 +80,7 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
   if (atLeader && node.status().leaderId !== node.id) throw new NotLeaderError('it is not the leader');
   const ofStore = [...(node.isStoreFull ? [FULL] : []), ...actorProblems(node)];
   if (member instanceof RaftHost) {
-    if (member.joinExisting && !tablesOfHosts.has(member)) {
+    if (member.joinExisting && tablesOf(member) === undefined) {
       const advice =
         'It does so once it uses a table, lock or map. Check that it reaches a host in its peers.';
       return { ...statusOf(node), problems: [`${member.id} has not joined the cluster. ${advice}`] };
@@ -92,7 +92,7 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
   // A member that has connected meanwhile was not asked, so nothing shows that it is healthy.
   const status = statusOf(node, (id) => health.has(id));
   const ofMembers = memberProblems(status, health, rejections, awaitedFoundersOf(node));
-  const problems = [...ofStore, ...ofMembers, growProblem(node)];
+  const problems = [...ofStore, ...ofMembers, growProblem(node, partsOfNode(node)?.options)];
   return {
     ...status,
     machineVersion: node.status().machineVersion,

@@ -4,14 +4,10 @@ import { membersOf, type NodeId } from '../../../../generated/vocabulary.ts';
 import type { HealthProblem } from '../../../member/health.ts';
 import type { RaftNode } from '../../../member/raft-node.ts';
 import { fromJson, toJson } from '../../base/json.ts';
+import { partsOfNode } from '../../data-directory/member-parts.ts';
 import { encodeVersionMessage, supportedVersionOf } from '../../data-directory/versions/version-messages.ts';
 
-type QueryPeer = (peer: NodeId, query: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
-
 const QUERY_TIMEOUT_MS = 2000;
-
-/** How each node of `openNode` queries its peers. */
-export const peerQueries = new WeakMap<RaftNode, QueryPeer>();
 
 /** Handles a health query from a peer. Returns null for any other query. */
 export function answerHealthQuery(node: RaftNode, query: Uint8Array): Uint8Array | null {
@@ -30,7 +26,7 @@ export async function healthOfMembers(node: RaftNode): Promise<ReadonlyMap<strin
 export async function versionsOfMembers(node: RaftNode): Promise<ReadonlyMap<string, number | null>> {
   const query = encodeVersionMessage({ ask: 'machineVersion' });
   const versionOf = async (id: NodeId) => {
-    const response = peerQueries.get(node)?.(id, query, QUERY_TIMEOUT_MS);
+    const response = partsOfNode(node)?.queryPeer(id, query, QUERY_TIMEOUT_MS);
     return [id, (response && (await supportedVersionOf(response)).supported) || null] as const;
   };
   return new Map([
@@ -50,7 +46,7 @@ export function awaitedFoundersOf(node: RaftNode): readonly string[] | undefined
 
 async function problemOf(node: RaftNode, peer: NodeId): Promise<HealthProblem | null> {
   try {
-    const response = await peerQueries.get(node)?.(peer, toJson({ ask: 'health' }), QUERY_TIMEOUT_MS);
+    const response = await partsOfNode(node)?.queryPeer(peer, toJson({ ask: 'health' }), QUERY_TIMEOUT_MS);
     return Object(response && fromJson(response)).problem ?? null;
   } catch {
     return 'silent';

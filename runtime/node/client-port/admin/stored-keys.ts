@@ -11,7 +11,7 @@ import { range } from '../../../store/build-requests.ts';
 import type { ByteString } from '../../../store/byte-string.ts';
 import type { KeyRange } from '../../../store/requests.ts';
 import type { RangeResult } from '../../../store/results.ts';
-import { HostTables, tablesOfHosts } from '../../../tables/host-tables.ts';
+import { HostTables, tablesOf } from '../../../tables/host-tables.ts';
 import { Table } from '../../../tables/table.ts';
 import type { Collection, EntriesRequest, Entry } from '../../clients/admin-protocol.ts';
 
@@ -41,7 +41,7 @@ export async function collectionsOf(member: RaftNode | RaftHost): Promise<readon
       found.push({ kind, name, keys: (await first(keys)).count });
       rest = { ...rest, key: keys.rangeEnd };
     }
-  const tables = member instanceof RaftHost ? tablesOfHosts.get(member) : undefined;
+  const tables = tablesOf(member);
   await tables?.directory.refresh();
   for (const [name, { isDropped }] of tables?.directory.tables ?? [])
     if (!isDropped) found.push({ kind: 'table', name, keys: null });

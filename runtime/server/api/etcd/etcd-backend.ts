@@ -1,5 +1,6 @@
 /** What the API server needs from a node. `raftBackend` implements it; the command line adds `space`. */
 
+import type { RaftNode } from '../../../member/raft-node.ts';
 import type { VersionReport } from '../../../node/data-directory/versions/machine-versions.ts';
 import type { Metric } from '../../../node/metrics/metric-text.ts';
 import type { Cancellation } from '../../../raft/requests/client-requests.ts';
@@ -16,6 +17,8 @@ export interface EtcdBackend {
    * applied. Rejects with a RaftError, whose `outcome` says whether the command may still take effect.
    */
   propose(command: Uint8Array): Promise<Uint8Array>;
+  /** @internal The original `propose` of `raftBackend`, and the node that it calls. See `proposeFor`. */
+  readonly direct?: { readonly propose: EtcdBackend['propose']; readonly node: RaftNode };
   /**
    * Runs a linearizable query of `runtime/store`. Rejects with a RaftError on failure or if `signal` aborts.
    */

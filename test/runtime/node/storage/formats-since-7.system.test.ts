@@ -18,7 +18,7 @@ import {
 import { defineMachine, map } from '../../../../runtime/member/machines/define-machine.ts';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../../../runtime/node/backup/restore-backup.ts';
-import { historyKeepers } from '../../../../runtime/node/data-directory/history-keeper.ts';
+import { historyKeeperOf } from '../../../../runtime/node/data-directory/member-parts.ts';
 import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { openTable } from '../../../../runtime/tables/table.ts';
@@ -63,7 +63,7 @@ const settingsOf = async (member: RaftNode | RaftHost) =>
   Object.fromEntries(await whenPossible(() => openMap(member, 'settings').entries()));
 
 async function expectOneHistory(members: readonly object[]): Promise<void> {
-  const idOf = (member: object) => historyKeepers.get(member)?.history?.id;
+  const idOf = (member: object) => historyKeeperOf(member)?.history?.id;
   await expect.poll(() => members.every((member) => idOf(member) !== undefined)).toBe(true);
   expect(new Set(members.map(idOf)).size).toBe(1);
 }

@@ -2,7 +2,9 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { addressOfPeer, type OpenNodeOptions, openNode } from '../../../../runtime/node/open/open-node.ts';
+import type { NodeId } from '../../../../generated/vocabulary.ts';
+import { partsOfNode } from '../../../../runtime/node/data-directory/member-parts.ts';
+import { type OpenNodeOptions, openNode } from '../../../../runtime/node/open/open-node.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { Listener, n2 } from './messages.ts';
@@ -38,5 +40,8 @@ it('a server that has moved is found by servers that do not know its new address
   await open('n2', { n1: at(0), n2: at(2) });
 
   await seen.sees(n2);
-  expect(addressOfPeer(first, 'n2')).toEqual({ host: LOOPBACK, port: firstPort + 2 });
+  expect(partsOfNode(first)?.transport.addressOf('n2' as NodeId)).toEqual({
+    host: LOOPBACK,
+    port: firstPort + 2,
+  });
 });

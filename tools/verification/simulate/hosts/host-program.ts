@@ -3,7 +3,7 @@
 import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { TableOptions } from '../../../../runtime/tables/create-table.ts';
-import { tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
+import { tablesOf } from '../../../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../../../runtime/tables/table.ts';
 import type { TableRecord } from '../../../../runtime/tables/table-record.ts';
 import { type Process, Program } from './calling-program.ts';
@@ -57,7 +57,7 @@ export class HostProgram extends Program<RaftHost | RaftNode> {
 
   /** The latest records that this host has seen, by the name of the table. */
   get records(): ReadonlyMap<string, TableRecord> {
-    return tablesOfHosts.get(this.host)?.directory.tables ?? new Map();
+    return tablesOf(this.host)?.directory.tables ?? new Map();
   }
 
   async sharedNode(): Promise<RaftNode> {

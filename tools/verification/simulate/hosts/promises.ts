@@ -5,7 +5,7 @@
 
 import { DIRECTORY, RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import type { AdminStatus } from '../../../../runtime/node/client-port/admin/admin-status.ts';
-import { SHARD_GROUP_PREFIX, tablesOfHosts } from '../../../../runtime/tables/host-tables.ts';
+import { SHARD_GROUP_PREFIX, tablesOf } from '../../../../runtime/tables/host-tables.ts';
 import { activeShards } from '../../../../runtime/tables/table-record.ts';
 import type { ClientProgram } from './client-program.ts';
 import type { HostProgram } from './host-program.ts';
@@ -134,7 +134,7 @@ export class Promises {
   #checkHeldWrites({ id, host, records }: HostProgram): void {
     const { world, owners } = this.#dependencies;
     for (const { to } of [...records.values()].flatMap(({ underWay }) => underWay))
-      if (tablesOfHosts.get(host)?.attempts.holds.has(to) && !owners.ownsKeys(`${SHARD_GROUP_PREFIX}${to}`))
+      if (tablesOf(host)?.attempts.holds.has(to) && !owners.ownsKeys(`${SHARD_GROUP_PREFIX}${to}`))
         world.fail('copy', id, `It holds back the rows that a migration copies to shard ${to}.`);
   }
 
@@ -148,7 +148,7 @@ export class Promises {
     // A scan holds the history that it needs.
     const isFull = deploys
       ? shared?.isStoreFull
-      : tablesOfHosts.get(host)?.space.isFull(host.id) && !shards.some(([name]) => owners.isHeld(name));
+      : tablesOf(host)?.space.isFull(host.id) && !shards.some(([name]) => owners.isHeld(name));
     const nodes = deploys ? [shared] : shards.map(([, node]) => node);
     const liveBytes = nodes.reduce((sum, node) => sum + (node?.sharedStore.local.dataBytes ?? 0), 0);
     return (

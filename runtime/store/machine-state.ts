@@ -17,8 +17,11 @@ export interface MachineState {
 }
 
 /** The oldest snapshot format that can represent this state, so that a rollback stays possible. */
-export function formatOf({ store, alarms, auth }: Omit<MachineState, 'announced'>): number {
-  if (store.listed.upTo(store.readView.revision).length > 0) return 5;
+export function formatOf(
+  { store, alarms, auth }: Omit<MachineState, 'announced'>,
+  listed: readonly number[] = store.listed.upTo(store.readView.revision),
+): number {
+  if (listed.length > 0) return 5;
   if (auth.isUsed) return 4;
   if (store.leases.isUsed) return 3;
   return alarms.size > 0 ? 2 : 1;

@@ -63,7 +63,8 @@ export class KeyValueSnapshot implements SnapshotSource {
     this.#options = options;
     const announced = new Map(options.announced);
     const alarms = new Set([...options.alarms].sort((one, other) => (one < other ? -1 : 1)));
-    const sections = new SectionWriter(checksum, PREFACES[formatOf({ store, alarms, auth }) - 1]);
+    const listed = options.omitsHistory ? [] : store.listed.upTo(store.readView.revision);
+    const sections = new SectionWriter(checksum, PREFACES[formatOf({ store, alarms, auth }, listed) - 1]);
     const leases = store.leases.isUsed ? store.leases.hold() : undefined;
     const hold = store.hold();
     this.#state = {
@@ -74,13 +75,12 @@ export class KeyValueSnapshot implements SnapshotSource {
       alarms,
       leases,
       auth: auth.isUsed ? auth.contents() : undefined,
-      listed: options.omitsHistory ? [] : store.listed.upTo(store.readView.revision),
+      listed,
       toSort: store.listed.toSort,
       sections,
       visited: 0,
     };
     this.#writing = write(this.#state);
-    const { listed } = this.#state;
     // While a sliced command is partly applied, the store has other keys than its snapshot.
     const liveKeys = store.revision === hold.revision ? store.count(ALL_KEYS) : undefined;
     this.#readBack = new KeyValueRestoration(

@@ -13,7 +13,7 @@ import { readGetters } from './members.ts';
 import { query, readDirectly } from './queries.ts';
 import { Replica, type Trace } from './replica.ts';
 import { swarmOf } from './requests.ts';
-import { assertSameHistory, installSnapshot, saveAndRestore } from './snapshots.ts';
+import { assertSameHistory, installSnapshot, saveAndRestore, saveWithoutHistory } from './snapshots.ts';
 import { watch } from './watchers.ts';
 
 /** The seeds together must call every method and getter of these. */
@@ -35,6 +35,7 @@ const methods: Record<Exclude<MethodOf<KeyValueMachine>, CalledByReplica>, Opera
   queryInSlices: (replica) => start(replica, query(replica, 'queryInSlices')),
   snapshot: (replica) => start(replica, saveAndRestore(replica, 'snapshot')),
   backup: (replica) => start(replica, saveAndRestore(replica, 'backup')),
+  withoutHistory: (replica) => start(replica, saveWithoutHistory(replica)),
   restore: (replica) => start(replica, installSnapshot(replica)),
   limitGaps: ({ machine, random }) => machine.limitGaps(random.pick([0, 0.1])),
   hasSpaceFor: ({ machine, random }) => machine.hasSpaceFor(random.below(5000)),

@@ -36,6 +36,28 @@ export function* saveAndRestore(replica: Replica, method: 'snapshot' | 'backup')
   });
 }
 
+/** A snapshot without history has the latest values and no others, whatever happens between its chunks. */
+export function* saveWithoutHistory(replica: Replica): Steps {
+  if (replica.command?.hasBegun) return;
+  const { machine } = replica;
+  const log = [...replica.reference.log];
+  replica.trace(`snapshot without history of ${log.length} entries`);
+  const source = machine.withoutHistory(() => machine.snapshot());
+  const bytes = yield* readChunks(replica, source);
+
+  const reference = new Reference(log);
+  const restored = replica.newMachine();
+  restored.onVersion(reference.version);
+  const sink = restored.restore();
+  yield* writeChunks(replica, sink, bytes);
+  sink.finish();
+
+  const request = range('\0', { rangeEnd: key('\0') });
+  const query = encodeRequest(request);
+  assertSameResponse(restored.query(query), reference.query(request, query), 'the latest revision');
+  assert.equal(restored.historyBytes, 0);
+}
+
 /** Installs the snapshot of a leader that is ahead. Unlike after a restart, all tasks continue. */
 export function* installSnapshot(replica: Replica): Steps {
   for (let left = replica.random.below(8); left > 0; left--) replica.backlog.push(replica.newCommand());

@@ -269,7 +269,7 @@ const dataBugs: readonly KnownBug[] = [
     name: 'the history of a shard is compacted after a number of changes, whatever their size',
     why: 'A large value that is overwritten fills the memory.',
     simulation: { mode: 'tables', check: 'memory', firstSeed: 12 },
-    path: 'runtime/calls/shared-store.ts',
+    path: 'runtime/member/history-compactor.ts',
     from: 'const isTooLarge =',
     to: 'const isTooLarge = false &&',
   },

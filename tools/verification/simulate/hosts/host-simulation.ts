@@ -283,6 +283,8 @@ class HostsRun {
   /** Restarts all hosts gracefully. Each must then read the same data as before. */
   async #restart(): Promise<void> {
     const before = await this.#readAll();
+    // They all close at once, so a write that a job makes from now on may find no majority.
+    for (const program of this.#programs) program.isUndisturbed = false;
     await this.#finish(Promise.all(this.#hosts.map((host) => host.stop())), 'A host does not close.');
     await this.#recover();
     if (!isDeepStrictEqual(await this.#readAll(), before))

@@ -23,7 +23,7 @@ import type { CallRequest, CallResponse } from './http/call.ts';
 import { certificateOf } from './http/certificate-user.ts';
 import { DEFAULT_KEEP_ALIVE, type KeepAlive, keepAliveOptions } from './http/connections/keep-alive.ts';
 import { SharedPort } from './http/connections/shared-port.ts';
-import { ANY_ORIGIN, allowOrigin } from './http/cross-origin.ts';
+import { allowOrigin, originRefusal } from './http/cross-origin.ts';
 import {
   errorBody,
   JsonGateway,
@@ -89,7 +89,7 @@ export interface ApiServerOptions {
   readonly tokenLife?: TokenExpiry;
   /** Authenticate clients without a token by their certificate's common name. Default: false. */
   readonly trustsCommonNames?: boolean;
-  /** Allowed CORS origins. Default: `*`, as in etcd. */
+  /** The origins of the web pages that may call this server; `*` means all. Default: none. */
   readonly corsOrigins?: readonly string[];
   /** TLS settings of this port. Outside loopback, it needs a `trustedCaFile`. Default: no TLS. */
   readonly tls?: TlsOptions | undefined;
@@ -165,7 +165,7 @@ export class ApiServer {
     this.#counters = counters;
     this.#node = node;
     this.#services = services;
-    this.#corsOrigins = options.corsOrigins ?? ANY_ORIGIN;
+    this.#corsOrigins = options.corsOrigins ?? [];
     this.#trace = options.trace ?? null;
     this.#faults = options.faults ?? null;
     const scale = parserScaleFor(options.maxTxnOps);
@@ -232,6 +232,11 @@ export class ApiServer {
   }
 
   async #dispatch(request: CallRequest, response: CallResponse): Promise<void> {
+    const refusal = originRefusal(this.#corsOrigins, request);
+    if (refusal !== null) {
+      request.resume();
+      return sendJson(response, 403, errorBody(Code.PermissionDenied, refusal));
+    }
     const url = request.url ?? '';
     const path = url.split('?', 1)[0] ?? '';
     const rpc = this.#rpcs.get(path);

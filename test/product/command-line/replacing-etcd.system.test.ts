@@ -246,7 +246,7 @@ auto-compaction-mode: periodic
 auto-compaction-retention: "1"
 `);
 
-    expect(settings).toMatchObject({ name: 'default', dataDir: 'default.raftchart', corsOrigins: ['*'] });
+    expect(settings).toMatchObject({ name: 'default', dataDir: 'default.raftchart', corsOrigins: [] });
     expect(settings.autoCompaction).toEqual({ mode: 'periodic', retentionMs: 3_600_000 });
   });
 

@@ -47,8 +47,10 @@ describe('log compaction', () => {
 });
 
 describe('CORS origins', () => {
-  it('default to all, as in etcd, and can be restricted to a list', () => {
-    expect(settingsFrom({ name: 'n1' }).corsOrigins).toEqual(['*']);
+  it('default to none, and can be listed', () => {
+    expect(settingsFrom({ name: 'n1' }).corsOrigins).toEqual([]);
+    expect(settingsFrom({ name: 'n1', cors: '' }).corsOrigins).toEqual([]);
+    expect(settingsFrom({ name: 'n1', cors: '*' }).corsOrigins).toEqual(['*']);
     const cors = 'http://a:8080, https://b.example';
     expect(settingsFrom({ name: 'n1', cors }).corsOrigins).toEqual(['http://a:8080', 'https://b.example']);
     expect(() => settingsFrom({ name: 'n1', cors: 'http://a/b' })).toThrow('is neither * nor an origin like');

@@ -1,10 +1,19 @@
-/**
- * Sets CORS headers, like etcd's `--cors`. They restrict who may read a response, not who may send a request.
- */
+/** Admits the web pages whose origins are listed in `--cors`, and sets their CORS headers. */
 import type { CallRequest, CallResponse } from './call.ts';
 
-/** As in etcd. */
-export const ANY_ORIGIN: readonly string[] = ['*'];
+/**
+ * Returns why a request from a web page is refused, or null if it may run. CORS headers alone are not enough:
+ * a browser sends a plain POST without asking, and only hides the response. An origin that matches the Host
+ * header is no exception, because this server has no pages, and DNS rebinding makes the two match.
+ */
+export function originRefusal(origins: readonly string[], { headers }: CallRequest): string | null {
+  const { origin } = headers;
+  if (origin === undefined || origins.includes('*') || origins.includes(origin)) return null;
+  return (
+    `cannot serve a web page of ${origin}: that origin is not allowed. If you trust it, add it to --cors, ` +
+    'or to corsOrigins of ApiServer.start.'
+  );
+}
 
 /** Allows the requesting page to read the response if its origin is listed. */
 export function allowOrigin(

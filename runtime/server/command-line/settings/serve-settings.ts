@@ -127,7 +127,7 @@ function othersOf(gathered: GatheredSettings, parsed: ParsedSettings) {
     tokenLife: parsed['auth-token'] ?? { lifeMs: 1000 * parsed['auth-token-ttl'], isRenewedByUse: true },
     /** Whether a client certificate's common name identifies a user. */
     trustsCommonNames: parsed['client-cert-auth'],
-    corsOrigins: parsed.cors,
+    corsOrigins: parsed.cors ?? [],
     compactionLimits: {
       maxEntries: parsed['snapshot-count'],
       maxBytes: parsed['snapshot-log-bytes'],

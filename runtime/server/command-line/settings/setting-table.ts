@@ -232,8 +232,7 @@ export const settingTable = {
   },
   cors: {
     type: origins,
-    initial: '*',
-    text: 'allowed CORS origins, separated by commas; * means all',
+    text: 'origins of web pages that may send requests, separated by commas; * means all (default: none)',
   },
   'snapshot-count': {
     ...limit('entries', 1_000_000, MAX_ENTRIES),

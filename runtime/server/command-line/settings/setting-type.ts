@@ -167,14 +167,15 @@ export const tlsVersion: SettingType<TlsVersion | undefined> = {
 
 export const cipherSuites: SettingType<string | undefined> = { placeholder: 'suites', read: ciphersOf };
 
-export const origins = listOf({
+const origin: SettingType<string> = {
   placeholder: 'origins',
   read(given) {
-    if (given === '*' || given === '') return '*';
+    if (given === '*') return given;
     if (/^https?:/.test(given) && URL.canParse(given) && new URL(given).origin === given) return given;
     throw new InvalidValueError(`"${given}" is neither * nor an origin like http://host:port`);
   },
-});
+};
+export const origins = listOf(origin, (part) => part !== '');
 
 /** The default of etcd. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;

@@ -13,7 +13,7 @@ async function disturbed() {
     if (order.order === 'snapshot') throw new InvalidOptionsError('Cannot make the log shorter.');
     orders.push(order);
   };
-  return { orders, ...(await serve({ faults: { obey } })) };
+  return { orders, ...(await serve({ faults: { obey }, corsOrigins: ['*'] })) };
 }
 
 function statusFrom(url: string, headers: Readonly<Record<string, string>>): Promise<number | undefined> {

@@ -78,7 +78,7 @@ describe('an etcd environment variable', () => {
 
 describe('a variable that names no setting', () => {
   it.each([
-    ['RAFTCHART_DATADIR', 'no setting has this name. Did you mean RAFTCHART_DATA_DIR?'],
+    ['ETCD_VERSION', 'no setting has this name.'],
     ['ETCD_INITIAL_CLUSTR', 'no setting has this name. Did you mean ETCD_INITIAL_CLUSTER?'],
   ])('%s gives a warning with the closest name', (variable, words) => {
     expect(settingsFrom({}, { [variable]: 'x' }).notes).toEqual([
@@ -90,6 +90,38 @@ describe('a variable that names no setting', () => {
     expect(() => settingsFrom({}, { RAFTCHART_INITIAL_CLUSTR: 'n1=http://a:1,n2=http://b:1' })).toThrow(
       'Cannot use RAFTCHART_INITIAL_CLUSTR: no setting has this name. Did you mean RAFTCHART_INITIAL_CLUSTER?',
     );
+  });
+
+  it.each([
+    ['RAFTCHART_DATADIR', 'Did you mean RAFTCHART_DATA_DIR?'],
+    ['RAFTCHART_TRUSTED_CA', 'Did you mean RAFTCHART_TRUSTED_CA_FILE?'],
+    ['RAFTCHART_DEFAULT_DATADIR', 'Did you mean RAFTCHART_DEFAULT_DATA_DIR?'],
+    ['RAFTCHART_UNHEARD_OF', 'Correct the name, or unset the variable.'],
+    ['ETCD_DATADIR', 'Did you mean ETCD_DATA_DIR?'],
+    ['ETCD_PEER_TRUSTED_CA', 'Did you mean ETCD_PEER_TRUSTED_CA_FILE?'],
+  ])('%s is rejected, even if there is a default', (variable, words) => {
+    expect(() => settingsFrom({}, { [variable]: 'x', RAFTCHART_DEFAULT_DATA_DIR: 'd' })).toThrow(
+      `Cannot use ${variable}: no setting has this name. ${words}`,
+    );
+  });
+
+  it.each([
+    'RAFTCHART_ADMIN_SECRET',
+    'RAFTCHART_ENV_NODE_VERSION',
+    'RAFTCHART_N1_NAME',
+    'RAFTCHART_PORT_2379_TCP_PORT_START',
+    'RAFTCHART_PEERS_SERVICE_HOST',
+    'ETCD_CA_CERT_FILE',
+    'ETCD_CACERT',
+    'ETCD_CERT',
+    'ETCD_ENDPOINTS',
+    'ETCD_UNSUPPORTED_ARCH',
+  ])('%s is accepted, because other programs set it', (variable) => {
+    expect(() => settingsFrom({}, { [variable]: 'x' })).not.toThrow();
+  });
+
+  it('is accepted with ETCD_ if the setting that it resembles is given', () => {
+    expect(settingsFrom({}, { ETCD_BASE_DIR: '/opt', ETCD_DATA_DIR: '/data' }).dataDir).toBe('/data');
   });
 
   it('gives a single warning for all variables by which Kubernetes describes a Service', () => {

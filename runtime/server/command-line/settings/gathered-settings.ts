@@ -5,7 +5,12 @@
 
 import { CommandLineError } from '../command-errors.ts';
 import { hasUnusedDocuments, parseConfigurationFile, readConfiguration } from './configuration-file.ts';
-import { type Environment, settingsInEnvironment } from './environment-settings.ts';
+import {
+  type Environment,
+  ETCD_PREFIX,
+  settingsInEnvironment,
+  throwIfMisspelt,
+} from './environment-settings.ts';
 import { etcdFlagGroupOf, requestsFeature } from './etcd-flags.ts';
 import { closestSetting, isSettingName, nameOfKey, settingNamed } from './setting-names.ts';
 import { DEFAULTS_PREFIX, ENVIRONMENT_PREFIX, type SettingName, settingNames } from './setting-table.ts';
@@ -26,7 +31,7 @@ export type Flags = Readonly<Record<string, string | undefined>>;
 /** Throws CommandLineError if the file is invalid, or if ignoring a setting would be unsafe. */
 export function gatherSettings(flags: Flags, environment: Environment): GatheredSettings {
   const own = settingsInEnvironment(environment, ENVIRONMENT_PREFIX);
-  const etcd = settingsInEnvironment(environment, 'ETCD_');
+  const etcd = settingsInEnvironment(environment, ETCD_PREFIX);
   const defaults = settingsInEnvironment(environment, DEFAULTS_PREFIX);
   const belowFile = [...defaults.settings, ...etcd.settings];
   const aboveFile = [...own.settings, ...settingsInFlags(flags)];
@@ -34,6 +39,8 @@ export function gatherSettings(flags: Flags, environment: Environment): Gathered
   // As in etcd, the config file overrides the ETCD_… environment variables.
   const text = path === undefined ? '' : readConfiguration(path);
   const file = path === undefined ? [] : settingsInFile(path, text);
+  // A default does not count, because the misspelt variable was meant to override it.
+  throwIfMisspelt(etcd.unknown, new Map([...etcd.settings, ...file, ...aboveFile]));
   const given = [...belowFile, ...file, ...aboveFile];
   const chosen = new Map(given);
   const notes = [

@@ -31,7 +31,7 @@ export function describesService(variable: string): boolean {
 
 /** Returns the setting that was probably meant; null if no name is similar. */
 export function closestSetting(name: string): string | null {
-  return closestName(name, known);
+  return settingNamed(`${name}-file`) ?? closestName(name, known);
 }
 
 /** Returns the environment variable that was probably meant; null if none is similar. */

@@ -32,9 +32,9 @@ const MALFORMED = Buffer.from(encodeResult({ kind: 'refused', refusal: 'malforme
 /**
  * Replays the directory's snapshot and whole log, and atomically replaces `path` with the result. The commit
  * index is not stored, so possibly uncommitted entries are included. Does not modify the directory. Rejects
- * with a RaftError.
+ * with a RaftError, also if the file would lack data of the library, unless `etcdKeysOnly` accepts that.
  */
-export async function saveDirectory(dataDir: string, path: string) {
+export async function saveDirectory(dataDir: string, path: string, { etcdKeysOnly = false } = {}) {
   try {
     if (statSync(join(dataDir, VOTE_FILE), { throwIfNoEntry: false }) === undefined) {
       throw new CommandLineError(
@@ -46,7 +46,7 @@ export async function saveDirectory(dataDir: string, path: string) {
       // Apply the log up to its last entry, whether that is committed or not.
       const last = endOf(data.image);
       if (last.index === 0) throw noData(dataDir, data.nodeId);
-      return { machine: await machineFrom(data), server: data.nodeId, last };
+      return { machine: await machineFrom(data, etcdKeysOnly), server: data.nodeId, last };
     });
     await writeSnapshot(machine, path);
     return { server, revision: machine.readable?.revision ?? 0, last };
@@ -55,7 +55,7 @@ export async function saveDirectory(dataDir: string, path: string) {
   }
 }
 
-async function machineFrom(storage: StoredData): Promise<KeyValueMachine> {
+async function machineFrom(storage: StoredData, etcdKeysOnly: boolean): Promise<KeyValueMachine> {
   const machine = new KeyValueMachine({ checksum: zlibChecksum });
   const stateMachine = new NodeMachine(machine, systemClock, STORE_VERSION);
   const { snapshot, log } = storage.image;
@@ -68,8 +68,10 @@ async function machineFrom(storage: StoredData): Promise<KeyValueMachine> {
     if (entry.kind !== 'command') continue;
     if (MALFORMED.equals(stateMachine.apply(entry.command))) throw foreignCommand(entry);
   }
-  if (hasLibraryData((request) => decodeResult(stateMachine.localStore.query(encodeRequest(request)))))
+  if (hasLibraryData((request) => decodeResult(stateMachine.localStore.query(encodeRequest(request))))) {
+    if (!etcdKeysOnly) throw incompleteBackup();
     say(WITHOUT_LIBRARY_DATA);
+  }
   for (const warning of lostChangesWarnings(machine)) say(warning);
   return machine;
 }
@@ -99,6 +101,13 @@ function noData(dataDir: string, server: string): CommandLineError {
   return new CommandLineError(
     `Cannot save the data in ${dataDir}: ${server} has never received any data. Use the directory of ` +
       'another server.',
+  );
+}
+
+function incompleteBackup(): CommandLineError {
+  return new CommandLineError(
+    `Cannot save all data of this server. ${WITHOUT_LIBRARY_DATA}\n` +
+      "To save only the data of etcd's API, add --etcd-keys-only, and keep a copy of the directory.",
   );
 }
 

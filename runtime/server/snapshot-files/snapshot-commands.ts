@@ -44,6 +44,11 @@ function statusCommand(): Command {
     });
 }
 
+interface SaveFlags {
+  readonly dataDir: string;
+  readonly etcdKeysOnly?: boolean;
+}
+
 function saveCommand(): Command {
   return new Command('save')
     .argument('<file>')
@@ -52,10 +57,11 @@ function saveCommand(): Command {
         'For a running server, use etcdctl snapshot save.',
     )
     .requiredOption('--data-dir <path>', 'the directory of the stopped server')
+    .option('--etcd-keys-only', 'save even if the server has maps of the library, which the file then lacks')
     .exitOverride()
-    .action(async (path: string, { dataDir }: { readonly dataDir: string }) => {
+    .action(async (path: string, { dataDir, ...options }: SaveFlags) => {
       const { saveDirectory } = await loadForCommand(() => import('./saved-directory.ts'));
-      const { server, revision, last } = await saveDirectory(dataDir, path);
+      const { server, revision, last } = await saveDirectory(dataDir, path, options);
       process.stdout.write(
         `Saved revision ${revision} of ${visibleText(server)} to ${path}. The last entry in its log ` +
           `has term ${last.term} and index ${last.index}.\n` +

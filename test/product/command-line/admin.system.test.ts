@@ -1,7 +1,7 @@
 /** `raftchart admin` against nodes and hosts in this process. */
 
 import { once } from 'node:events';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -246,12 +246,18 @@ it('`backup --keep` refuses a directory, beside which it would write', async () 
   expect([code === 0, text]).toEqual([false, expect.stringContaining('is a directory. Name a file')]);
 });
 
-it('`raftchart snapshot save` says that it leaves out the maps of a node', async () => {
+it('`raftchart snapshot save` leaves out the maps of a node only on request', async () => {
   const { cluster, nodes } = await withKeys('n1');
   await nodes[0].stop();
+  const file = newFile();
+  const words = ['snapshot', 'save', file, '--data-dir', cluster.dataDirOf('n1')];
 
-  const { stderr } = await run('snapshot', 'save', newFile(), '--data-dir', cluster.dataDirOf('n1'));
+  expect(await run(...words)).toMatchObject({ code: 1, stderr: expect.stringContaining('--etcd-keys-only') });
+  expect(existsSync(file)).toBe(false);
 
+  const { code, stderr } = await run(...words, '--etcd-keys-only');
+
+  expect([code, existsSync(file)]).toEqual([0, true]);
   expect(stderr).toContain('does NOT include the maps');
 });
 

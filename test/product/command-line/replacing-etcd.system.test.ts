@@ -456,10 +456,17 @@ describe('an etcd data directory', () => {
   it('is not confused with a raftchart directory or an empty one', () => {
     const dataDir = newDirectory();
     expect(() => throwIfEtcdData(dataDir)).not.toThrow();
+    writeFileSync(join(dataDir, 'member'), '');
+
+    expect(() => throwIfEtcdData(dataDir)).not.toThrow();
+  });
+
+  it('is rejected inside a raftchart directory, which may lack its writes', () => {
+    const dataDir = newDirectory();
     mkdirSync(join(dataDir, 'member'));
     writeFileSync(join(dataDir, 'identity.json'), '{}');
 
-    expect(() => throwIfEtcdData(dataDir)).not.toThrow();
+    expect(() => throwIfEtcdData(dataDir)).toThrow(/etcd has run there too.*move .*member/s);
   });
 
   it('at the default path is not replaced by an empty store beside it', () => {

@@ -1,14 +1,24 @@
-/** Detects etcd data directories. Starting an empty store instead would look like total data loss. */
+/** Keeps raftchart and etcd out of each other's directories. An empty store would look like data loss. */
 
-import { existsSync } from 'node:fs';
+import { closeSync, constants, existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { openDataFile } from '../../../node/system/file-system.ts';
 import { CommandLineError } from '../command-errors.ts';
 
 /**
  * Throws CommandLineError, with instructions for moving the data, if the data directory belongs to etcd.
  */
 export function throwIfEtcdData(dataDir: string, target = 'NEW_DIRECTORY'): void {
-  if (isOfEtcd(dataDir)) throw etcdDataError(dataDir, target);
+  if (!isOfEtcd(dataDir)) return;
+  throw existsSync(join(dataDir, 'identity.json')) ? mixedDataError(dataDir) : etcdDataError(dataDir, target);
+}
+
+/**
+ * Creates the empty file `member` where etcd needs a directory, so that etcd fails instead of starting empty.
+ * Call it only once `identity.json` exists: otherwise the previous release takes it for etcd's data.
+ */
+export function keepEtcdOut(dataDir: string): void {
+  closeSync(openDataFile(join(dataDir, 'member'), constants.O_RDONLY));
 }
 
 /**
@@ -22,7 +32,16 @@ export function throwIfReplacingEtcd(name: string, dataDir: string): void {
 }
 
 function isOfEtcd(path: string): boolean {
-  return existsSync(join(path, 'member')) && !existsSync(join(path, 'identity.json'));
+  const member = join(path, 'member');
+  return existsSync(member) && statSync(member).isDirectory();
+}
+
+function mixedDataError(path: string): CommandLineError {
+  const member = join(path, 'member');
+  return new CommandLineError(
+    `Cannot serve the data in ${path}: etcd has run there too, and ${member} may have writes that ` +
+      `raftchart lacks.\nStop etcd, and move ${member} to another directory, where etcd can still serve it.`,
+  );
 }
 
 function etcdDataError(path: string, target: string): CommandLineError {

@@ -11,7 +11,7 @@ import { notifyServiceManager } from '../notify-systemd.ts';
 import { evenSizeWarning } from '../settings/cluster-list.ts';
 import type { ServeSettings } from '../settings/serve-settings.ts';
 import { openPortsWarning } from '../settings/tls-settings.ts';
-import { throwIfEtcdData, throwIfReplacingEtcd } from './etcd-data.ts';
+import { keepEtcdOut, throwIfEtcdData, throwIfReplacingEtcd } from './etcd-data.ts';
 import { serverLog } from './log-output.ts';
 import { membershipOf } from './membership.ts';
 import { type OpenServer, openServer } from './open-server.ts';
@@ -50,6 +50,8 @@ export async function serve(settings: ServeSettings): Promise<void> {
   // A server that is still waiting for its peers has not opened anything that needs closing.
   if (typeof membership === 'string') return void log.info({ event: 'stopped' }, `Stopped: ${membership}`);
   const opening = openServer({ settings, membership, log });
+  // A full disk must not prevent the start, and the next start tries again.
+  void opening.then(() => keepEtcdOut(settings.dataDir)).catch(() => undefined);
   // `removal` reports a failure to open. The wait for readiness is aborted when the server stops.
   void opening.then(({ node, ending }) => notifyWhenReady(node, ending.signal, log)).catch(() => undefined);
   const removal = opening.then(({ node, ending }) =>

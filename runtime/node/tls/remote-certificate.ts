@@ -1,10 +1,10 @@
 /** The checks of a remote certificate beyond its signature by a trusted CA. */
 
-import type { X509Certificate } from 'node:crypto';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { fromDer, hasSigned, signersOf } from './certificate-chain.ts';
 import type { Certificates } from './certificate-files.ts';
-import { isRevoked } from './revocation-list.ts';
+import { isRevoked, type RevocationList } from './revocation-list.ts';
+import type { RevocationWatch } from './revocation-watch.ts';
 import { isValidFor, type TlsFailure } from './tls-failure.ts';
 import type { TlsFiles } from './tls-options.ts';
 
@@ -16,14 +16,15 @@ const UNKNOWN_CHAIN = {
   next: 'Let it send only its own chain, or add its intermediate CAs to the file of trusted CAs',
 };
 
-/** Returns null if the certificate is accepted. */
+/** Returns null if the certificate is accepted. `watch` applies later revocation lists to the connection. */
 export function checkRemoteCertificate(
   socket: TLSSocket,
   { allowedCommonNames, allowedHosts }: TlsFiles,
   certificates: Certificates,
+  watch: RevocationWatch,
 ): TlsFailure | null {
   const remote = socket.getPeerCertificate();
-  const revocation = checkRevocation(socket, remote, certificates);
+  const revocation = checkRevocation(socket, remote, certificates, watch);
   if (revocation !== null) return revocation;
   const name = remote.subject?.CN;
   if (allowedCommonNames !== undefined && ![...allowedCommonNames].some((allowed) => allowed === name)) {
@@ -35,16 +36,26 @@ export function checkRemoteCertificate(
   return null;
 }
 
-function checkRevocation(socket: TLSSocket, remote: PeerCertificate, certificates: Certificates) {
+function checkRevocation(
+  socket: TLSSocket,
+  remote: PeerCertificate,
+  certificates: Certificates,
+  watch: RevocationWatch,
+) {
   const { revoked, authorities = [] } = certificates;
   if (revoked === undefined) return null;
   if (isRevoked(revoked, serialNumberOf(remote), remote.raw)) return REVOKED;
   const chain = signersOf(socket, authorities);
   if (chain === null) return UNKNOWN_CHAIN;
   // A root is left out: it often has the serial number 1, like the first certificate that it has issued.
-  const isListed = (link: X509Certificate) =>
-    isRevoked(revoked, serialNumberOf(link), link.raw) && !hasSigned(link, link);
-  return chain.some(isListed) ? REVOKED : null;
+  const isRevokedBy = (lists: readonly RevocationList[]) =>
+    chain.some(
+      (link, at) => isRevoked(lists, serialNumberOf(link), link.raw) && (at === 0 || !hasSigned(link, link)),
+    );
+  if (isRevokedBy(revoked)) return REVOKED;
+  // The watch keeps this chain. Finding it again could fail after a rotation, and close a valid connection.
+  watch.add(socket, isRevokedBy);
+  return null;
 }
 
 const serialNumberOf = ({ serialNumber }: { readonly serialNumber: string }) =>

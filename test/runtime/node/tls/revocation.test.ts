@@ -1,9 +1,15 @@
 /** A revocation names a certificate by its issuer and its serial number (RFC 5280 §5.3.3). */
 
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:https';
-import { expect, it } from 'vitest';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:tls';
+import { expect, it, onTestFinished } from 'vitest';
+import { systemClientEnvironment } from '../../../../runtime/node/system/system-client-environment.ts';
 import { type IssuedCertificate, issueCertificate } from '../../../../runtime/node/tls/certificate.ts';
+import { TlsCredentials } from '../../../../runtime/node/tls/credentials.ts';
+import { dial } from '../../../../runtime/node/transport/dial.ts';
 import { serve } from '../../server/api/served.ts';
 import { admittedBy, CHAINS, expectedOf, filesFor } from './certificate-tables.ts';
 import { attribute, der, nameOf, revocationList } from './revocation-lists.ts';
@@ -33,6 +39,56 @@ function servesAnn(address: string) {
       .end();
   });
 }
+
+/** Resolves with the response to a watch, which stays open. */
+async function watchAs({ cert, key }: IssuedCertificate, address: string) {
+  const call = request(`https://${address}/v3/watch`, {
+    method: 'POST',
+    ca: root.cert,
+    cert,
+    key,
+    agent: false,
+  });
+  onTestFinished(() => void call.destroy());
+  call.on('error', () => {}).end('{"create_request":{"key":"aw=="}}');
+  const [response] = await once(call, 'response');
+  return response.on('error', () => {}).resume();
+}
+
+it.each([
+  ['her certificate', middle, ann],
+  ['her CA', root, middle],
+])('revoking %s closes the open connection of a client, and no other', async (_, issuer, revoked) => {
+  const { crlFile, address } = await serverWith(revocationList(nameOf(root.name), []));
+  const ofBob = await watchAs(certificateFrom(root, 'bob'), address);
+  const ofAnn = await watchAs({ ...ann, cert: ann.cert + middle.cert }, address);
+  expect(ofAnn.destroyed).toBe(false);
+
+  writeFileSync(crlFile, revocationList(nameOf(issuer.name), [revoked]));
+
+  await expect.poll(() => ofAnn.destroyed).toBe(true);
+  expect(ofBob.destroyed).toBe(false);
+});
+
+it('a member closes the connection that it has dialled to a peer once that is revoked', async () => {
+  const peer = certificateFrom(root, 'n2');
+  const server = createServer(peer, (socket) => socket.on('error', () => {}).resume());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const files = certificateDirectory(root);
+  const crlFile = `${files.certFile}.crl`;
+  writeFileSync(crlFile, revocationList(nameOf(root.name), []));
+  const tls = new TlsCredentials({ ...files, crlFile }, () => {});
+  const events = { onConnecting: () => {}, onConnected: () => {} };
+  const attempt = { network: systemClientEnvironment.network, tls, timeoutMs: 0, failures: 0, ...events };
+  const socket = dial({ host: '127.0.0.1', port: (server.address() as AddressInfo).port }, attempt);
+  onTestFinished(() => void socket.destroy());
+  await once(socket, 'secureConnect');
+
+  writeFileSync(crlFile, revocationList(nameOf(root.name), [peer]));
+
+  await expect.poll(() => socket.destroyed).toBe(true);
+});
 
 const commonName = (tag: number, value: Buffer) => der(0x30, attribute('550403', tag, value));
 const utf32 = (text: string) => Buffer.from([...text].flatMap((letter) => [0, 0, 0, letter.charCodeAt(0)]));

@@ -36,6 +36,7 @@ export function snapshotStatus(path: string, skipsHashCheck = false): SnapshotSt
   };
 }
 
+/** Like a server, it reports 1 for 0, which means "no hash" in etcd. */
 function hashOf(store: KeyValueStore): number {
   // Without a limit on the work, a page never yields, and is complete after one step.
   const meter = new WorkMeter(Number.POSITIVE_INFINITY);
@@ -45,7 +46,7 @@ function hashOf(store: KeyValueStore): number {
     hashPage(hashed, { kind: 'hash', revision: 0, from, seed }).next().value as HashResult;
   let page = pageAt('' as ByteString, 0);
   while (page.next !== '') page = pageAt(page.next, page.hash);
-  return page.hash;
+  return page.hash || 1;
 }
 
 export function statusText(status: SnapshotStatus, form: StatusForm): string {

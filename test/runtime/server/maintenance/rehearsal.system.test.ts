@@ -21,9 +21,9 @@ beforeEach(async () => {
   await save(() => undefined);
 });
 
-async function save(change: (machine: KeyValueMachine) => unknown): Promise<void> {
+async function save(change: (machine: KeyValueMachine) => unknown, keys = ['a', 'b', 'a']): Promise<void> {
   const machine = new KeyValueMachine();
-  for (const key of ['a', 'b', 'a']) machine.apply(encodeRequest(put(key, 'x')));
+  for (const key of keys) machine.apply(encodeRequest(put(key, 'x')));
   await change(machine);
   const blobs: Uint8Array[] = [];
   for await (const { blob } of snapshotBlobs(machine.snapshot())) blobs.push(blob);
@@ -35,6 +35,14 @@ it('a backup passes if the servers of a new cluster have its data; the cluster i
 
   expect(status).toMatchObject({ revision: 4, totalKey: 2 });
   expect(readdirSync(directory)).toEqual(['saved.db']);
+});
+
+it('the backup of a store that never had a key passes', async () => {
+  await save(() => undefined, []);
+
+  expect(await rehearse({ path, directory, nodes: 1, entryPoint: COMMAND_LINE })).toMatchObject({
+    totalKey: 0,
+  });
 });
 
 it('a backup with users needs no password, but a given password must be correct', async () => {

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import type { LogEntry, LogIndex, LogPosition, NodeId, Term } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import { DamagedSnapshotError, describeDamage } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { NodeMachine } from '../../member/node-machine.ts';
@@ -17,12 +18,14 @@ import type { DiskImage } from '../../raft/storage/storage.ts';
 import { StorageFailedError, StorageLockedError } from '../../raft/storage/storage-errors.ts';
 import { STORE_VERSION } from '../../store/command-version.ts';
 import { KeyValueMachine } from '../../store/key-value-machine.ts';
+import type { KeyValueStore } from '../../store/key-value-store.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import { decodeResult, encodeResult } from '../../store/result-encoding.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { newSecret } from '../backend/new-secret.ts';
 import { CommandLineError, say } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
+import { throwUnlessReplaceable } from './earlier-backup.ts';
 import { hasLibraryData, WITHOUT_LIBRARY_DATA } from './library-data.ts';
 import { lostChangesWarnings } from './lost-changes.ts';
 import { replaceFile } from './replace-file.ts';
@@ -48,8 +51,11 @@ export async function saveDirectory(dataDir: string, path: string, { etcdKeysOnl
       if (last.index === 0) throw noData(dataDir, data.nodeId);
       return { machine: await machineFrom(data, etcdKeysOnly), server: data.nodeId, last };
     });
+    // `readable` is the whole store, and has a narrower type only for the sake of fast reads.
+    const store = defined(machine.readable) as KeyValueStore;
+    throwUnlessReplaceable(path, store);
     await writeSnapshot(machine, path);
-    return { server, revision: machine.readable?.revision ?? 0, last };
+    return { server, revision: store.revision, last };
   } catch (thrown) {
     throw explainFailure(thrown, dataDir);
   }

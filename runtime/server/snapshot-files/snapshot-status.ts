@@ -36,12 +36,15 @@ export function snapshotStatus(path: string, skipsHashCheck = false): SnapshotSt
   };
 }
 
-/** Like a server, it reports 1 for 0, which means "no hash" in etcd. */
-function hashOf(store: KeyValueStore): number {
+/**
+ * Hashes the versions that `now` can read. Like a server, it returns 1 for 0, which etcd's clients read as
+ * "no hash".
+ */
+export function hashOf(store: KeyValueStore, now = store.readView): number {
   // Without a limit on the work, a page never yields, and is complete after one step.
   const meter = new WorkMeter(Number.POSITIVE_INFINITY);
   meter.refill();
-  const hashed = { store, now: store.readView, checksum: zlibChecksum, meter };
+  const hashed = { store, now, checksum: zlibChecksum, meter };
   const pageAt = (from: ByteString, seed: number) =>
     hashPage(hashed, { kind: 'hash', revision: 0, from, seed }).next().value as HashResult;
   let page = pageAt('' as ByteString, 0);

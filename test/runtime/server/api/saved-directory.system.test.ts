@@ -1,6 +1,6 @@
 /** `raftchart snapshot save --data-dir`: a snapshot of a stopped server. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
@@ -107,5 +107,46 @@ describe('the snapshot of a stopped server', () => {
       /^Cannot write .*ENOENT/,
     );
     await expect(saveDirectory(dataDir, join(directory, 'x'.repeat(300)))).rejects.toThrow(/^Cannot write /);
+  });
+});
+
+describe('an existing file', () => {
+  /** Saves the server after these puts, and a compaction if a revision is given. */
+  async function saveAfter(keys: string, revision?: number) {
+    const node = await open(new KeyValueMachine());
+    await expect.poll(() => node.isReady()).toBe(true);
+    for (const key of keys) await node.propose(putOf(key));
+    if (revision !== undefined) await node.propose(encodeRequest({ kind: 'compact', revision }));
+    await node.stop();
+    return await saveDirectory(dataDir, file);
+  }
+
+  it('is replaced if it is empty, or if the server continues its history', async () => {
+    writeFileSync(file, '');
+    await saveAfter('aab');
+    await saveAfter('');
+
+    await saveAfter('ac', 4);
+
+    expect(snapshotStatus(file)).toMatchObject({ revision: 6, totalKey: 3 });
+  });
+
+  it.each([
+    ['is empty', '', undefined],
+    ['has overtaken it', 'xyz', undefined],
+    ['has compacted its revision', 'xyz', 4],
+  ])('stays if a cluster that has lost its data %s', async (_, keys, revision) => {
+    await saveAfter('ab');
+    const earlier = readFileSync(file);
+    rmSync(dataDir, { recursive: true });
+
+    await expect(saveAfter(keys, revision)).rejects.toThrow(/^Cannot replace .*Name another file/);
+    expect(readFileSync(file)).toEqual(earlier);
+  });
+
+  it('stays if it is not a snapshot', async () => {
+    writeFileSync(file, 'notes');
+
+    await expect(saveAfter('a')).rejects.toThrow('Cannot replace');
   });
 });

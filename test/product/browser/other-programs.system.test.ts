@@ -233,7 +233,7 @@ it('/stately says if stately.ai cannot be reached, and links to our own view', a
   await page.goto(`${url}/stately`);
 
   await eventually(() => page.getByRole('status').textContent()).toContain('check your internet connection');
-  expect(await page.getByRole('link', { name: "raftchart's own inspector" }).getAttribute('href')).toBe('/');
+  expect(await page.getByRole('link', { name: "raftchart's own inspector" }).getAttribute('href')).toBe('./');
 });
 
 it('says why no server is shown, and has no lane for its address', async () => {

@@ -8,6 +8,7 @@ import { readCommandLine } from '../../../tools/inspect/serve/command-line.ts';
 import { statelyNotice } from '../../../tools/inspect/serve/stately.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { isOn, lampProgram, shopProgram, startInspector, statusFor } from './started-inspector.ts';
+import { watchedNode } from './watched-server.ts';
 import { WatchingPage } from './watching-page.ts';
 
 /** Opens a WebSocket with these headers. Resolves with 'open' or the status of the refusal. */
@@ -65,6 +66,24 @@ describe('the inspector', () => {
     ])
       expect(await statusFor(url + path, '127.0.0.1')).toBe(404);
     expect(await statusFor(`${url}/`, 'rebound.example')).toBe(403);
+  });
+
+  it('with a user shows nothing without the token in its address, but programs can still send', async () => {
+    const { url: endpoint } = await watchedNode();
+    const { client } = readCommandLine(['--user', 'root:secret']);
+    const page = newDirectory();
+    await writeFile(join(page, 'index.html'), '<p>the page</p>');
+    const { url } = await startInspector({ page, servers: [{ endpoint, client }] });
+    const { origin } = new URL(url);
+
+    for (const path of ['/', '/health', '/commands', `/token-${'0'.repeat(32)}/`])
+      expect(await statusFor(origin + path, '127.0.0.1')).toBe(403);
+    expect(await attempt(origin, {})).toBe(403);
+
+    const opened = await fetch(url);
+    expect([opened.url, await opened.text()]).toEqual([`${url}/`, '<p>the page</p>']);
+    lampProgram(origin);
+    await new WatchingPage(url).until(isOn(/^lamp$/));
   });
 
   it('explains how to build the page if it is not built', async () => {

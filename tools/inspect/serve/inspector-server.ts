@@ -27,6 +27,7 @@ import { builtPage, sendFile } from './page-files.ts';
 import { MAX_MESSAGE_BYTES, readProgram } from './program-connection.ts';
 import { ProgramIds } from './program-ids.ts';
 import { handleCommand, streamEdits, streamHealth, TraceRoutes } from './routes.ts';
+import { newSecretPath, urlBelow } from './secret-path.ts';
 import { STATELY_PAGE, statelySocket } from './stately.ts';
 import type { WatchedServer } from './trace-connection.ts';
 
@@ -60,6 +61,9 @@ export interface InspectorOptions {
 }
 
 const PAGE_NOT_BUILT = 'The inspector is not built yet. Run `npm run build`, and reload this page.\n';
+const NEEDS_TOKEN =
+  'This inspector has credentials for a cluster, so its address has a token, which changes at each start. ' +
+  'Open the address that it has printed.\n';
 /** These tags tell the web app which features the server has, and their routes. */
 const WATCH_META = '<meta name="watch" content="inspect?watch=batches" />';
 const HEALTH_META = '<meta name="health" content="health" />';
@@ -74,6 +78,8 @@ const TRY_AGAIN_LATER = 1013;
 export class InspectorServer {
   readonly #options: InspectorOptions;
   readonly #http: Server;
+  /** Keeps other local users from reading with the inspector's credentials. Empty if it has none. */
+  readonly #secretPath: string;
   readonly #sockets = new WebSocketServer({ noServer: true, maxPayload: MAX_MESSAGE_BYTES });
   readonly #hub: InspectionHub;
   readonly #nowMs = () => performance.timeOrigin + performance.now();
@@ -90,6 +96,7 @@ export class InspectorServer {
 
   private constructor(options: InspectorOptions) {
     this.#options = options;
+    this.#secretPath = hasCredentials(options) ? newSecretPath() : '';
     this.#traces = new TraceRoutes(options.traces ?? []);
     this.#health = watchHealth(options);
     this.#hub = new InspectionHub({ nowMs: this.#nowMs });
@@ -111,9 +118,9 @@ export class InspectorServer {
     return server;
   }
 
-  /** 'http://127.0.0.1:2390'. */
+  /** 'http://127.0.0.1:2390', followed by the secret path if there is one. */
   get url(): string {
-    return `http://127.0.0.1:${(this.#http.address() as AddressInfo).port}`;
+    return `http://127.0.0.1:${(this.#http.address() as AddressInfo).port}${this.#secretPath}`;
   }
 
   async close(): Promise<void> {
@@ -128,10 +135,12 @@ export class InspectorServer {
 
   #handle(request: IncomingMessage, response: ServerResponse): void {
     const text = { 'content-type': 'text/plain; charset=utf-8' };
-    const path = request.url?.split('?')[0] ?? '/';
+    const path = urlBelow(this.#secretPath, request.url ?? '/')?.split('?')[0];
     const { page = builtPage(), stately, spec } = this.#options;
     if (!isLocalRequest(request))
       response.writeHead(403, text).end('The inspector only accepts requests from this machine.\n');
+    else if (path === undefined) response.writeHead(403, text).end(NEEDS_TOKEN);
+    else if (path === '') response.writeHead(302, { location: `${this.#secretPath}/` }).end();
     else if (path === '/commands') return void handleCommand(this.#controls, request, response);
     else if (path === '/stately' && stately)
       response.writeHead(200, { 'content-type': 'text/html; charset=utf-8' }).end(STATELY_PAGE);
@@ -167,10 +176,12 @@ export class InspectorServer {
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
-    if (!isLocalRequest(request))
-      return void socket.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n');
-    const [path, query] = (request.url ?? '/').split('?');
+    const url = urlBelow(this.#secretPath, request.url ?? '/');
+    const [path, query] = (url ?? request.url ?? '/').split('?');
     const watches = path === '/inspect' ? new URLSearchParams(query).get('watch') : null;
+    // A program only sends, so it needs no token.
+    if (!isLocalRequest(request) || (url === null && watches !== null))
+      return void socket.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n');
     this.#sockets.handleUpgrade(request, socket, head, (connection) => {
       connection.on('error', () => connection.terminate());
       if (watches === null) this.#addProgram(connection);
@@ -233,6 +244,11 @@ export class InspectorServer {
       this.#hub.close(source);
     });
   }
+}
+
+function hasCredentials({ servers, hosts = [], client }: InspectorOptions): boolean {
+  const clients = hosts.length > 0 ? [client] : [];
+  return [...clients, ...servers.map((server) => server.client)].some((each) => each?.hasCredentials);
 }
 
 function watchHealth({ servers, hosts = [], client }: InspectorOptions): HealthWatch | null {

@@ -26,7 +26,7 @@ p { margin: 0; padding: 1em; }
 </head>
 <body>
 <p id="notice" role="status"><span id="cause">Connecting to stately.ai…</span>
-<a href="/">raftchart's own inspector</a> works without the internet.</p>
+<a href="./">raftchart's own inspector</a> works without the internet.</p>
 <iframe id="inspector" title="Stately's inspector" src="${STATELY_ORIGIN}/inspect"></iframe>
 <script>
 const [notice, cause, inspector] = ['notice', 'cause', 'inspector'].map((id) => document.getElementById(id));
@@ -39,13 +39,13 @@ inspector.onload = () =>
   socket ?? say('No answer from stately.ai yet. If this stays, check your internet connection, and reload.');
 // Stately's inspector cannot be told to forget its actors, so the page starts anew.
 const reloadWhenBack = () =>
-  fetch('/stately', { method: 'HEAD' }).then(() => location.reload(), () => setTimeout(reloadWhenBack, 1000));
+  fetch('stately', { method: 'HEAD' }).then(() => location.reload(), () => setTimeout(reloadWhenBack, 1000));
 let socket = null;
 addEventListener('message', ({ source, origin, data }) => {
   if (source !== inspector.contentWindow || origin !== '${STATELY_ORIGIN}') return;
   if (data?.type !== '@statelyai.connected') return;
   socket?.close();
-  socket = new WebSocket('ws://' + location.host + '/inspect?watch=essentials');
+  socket = new WebSocket(new URL('inspect?watch=essentials', location.href.replace('http', 'ws')));
   say('No server or program has sent a state yet. Start a cluster with npm start.');
   socket.onmessage = ({ data }) => {
     const { raft, ...message } = JSON.parse(data);

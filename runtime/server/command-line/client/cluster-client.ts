@@ -34,6 +34,8 @@ export class ServerRefusalError extends CommandLineError {
 const needsToken = /invalid auth token|user name is empty|revision of auth store is old/;
 
 export class ClusterClient {
+  /** True if it has a user or a client certificate. */
+  readonly hasCredentials: boolean;
   readonly #user: User | null;
   readonly #tls: () => RequestOptions;
   /**
@@ -44,6 +46,7 @@ export class ClusterClient {
 
   /** Throws InvalidOptionsError if a certificate file cannot be used. */
   constructor({ user = null, tls = null }: Partial<Pick<ClientSettings, 'user' | 'tls'>> = {}) {
+    this.hasCredentials = user !== null || tls?.own != null;
     this.#user = user;
     this.#tls = tls === null ? () => ({}) : tlsOptionsOf(tls);
   }

@@ -31,7 +31,9 @@ export async function share(): Promise<string> {
   const fragment = await shownFragment();
   if (fragment.length > MAX_CHARACTERS) throw new Error(TOO_LONG);
   history.replaceState(null, '', `#${fragment}`);
-  if (!(await copy(location.href))) return 'The link is in the address bar';
+  // The token of a live inspector is a secret, and no other inspector knows that path.
+  if (!(await copy(location.href.replace(/\/token-[0-9a-f]{32}\//, '/'))))
+    return 'The link is in the address bar';
   return fragment.length > SAFE_CHARACTERS ? 'Copied. Some apps truncate such a long link' : 'Copied';
 }
 

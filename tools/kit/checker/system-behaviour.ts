@@ -1,5 +1,6 @@
 /** What each actor of a system can do, and how it responds. */
 
+import { types } from 'node:util';
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { ActorRunner } from './actor-runner.ts';
 import type { ActorState, ActorStep, Emitted, Message, SystemEvent } from './actor-state.ts';
@@ -106,6 +107,7 @@ export class SystemBehaviour implements Behaviour {
         return started(runner, before.restart?.input ?? inputOf(this.#given, before.actor));
       case 'crash':
         refuseActorsOnDisk(this.#given, before);
+        refuseLossyDisk(this.#given, before);
         return this.#crash(runner, inputAfterCrash(this.#given, before.actor, before.context));
       case 'stop':
         return silentStepTo({ ...before, status: 'stopped', timers: [] });
@@ -153,6 +155,25 @@ function refuseActorsOnDisk({ disk }: System, { actor, context }: ActorState): v
         'Store the data of the child in `disk` instead, and spawn it again from the input.',
       );
     });
+}
+
+/** The model restarts with the same value, but a program that saves JSON would get `{}` or a string back. */
+function refuseLossyDisk({ disk }: System, { actor, context }: ActorState): void {
+  for (const field of (disk?.[actor] ?? []).map(String)) {
+    const lost = lostInJson(context[field]);
+    if (lost === undefined) continue;
+    throw new SystemMistake(
+      `\`disk\` names the field '${field}' of '${actor}', which holds a ${lost}. JSON does not keep that.`,
+      'Use an array for a Set, an object for a Map, and a number for a Date.',
+    );
+  }
+}
+
+/** Returns the class of the first Set, Map or Date within the value. */
+function lostInJson(value: unknown): string | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  if (types.isSet(value) || types.isMap(value) || types.isDate(value)) return value.constructor.name;
+  return Object.values(value).map(lostInJson).find(Boolean);
 }
 
 function started(runner: ActorRunner, input: object): ActorStep {

@@ -162,6 +162,22 @@ it('a reference to an actor cannot be on disk', () => {
   );
 });
 
+it.each([
+  ['Set', () => new Set(['ann'])],
+  ['Map', () => new Map([['ann', 1]])],
+  ['Date', () => new Date(0)],
+])('a %s cannot be on disk, even if a later step puts it there', (name, create) => {
+  const machine = createMachine({
+    context: { paid: [] as unknown[], other: 0 },
+    on: { Go: { actions: assign({ paid: () => [{ by: create() }] }) } },
+  });
+
+  expect(explored(machine, { crashes: 1, disk: { one: ['paid'] } })).toThrow(
+    `\`disk\` names the field 'paid' of 'one', which holds a ${name}.`,
+  );
+  expect(explored(machine, { crashes: 1, disk: { one: ['other'] } })).not.toThrow();
+});
+
 interface Counted {
   readonly name: string;
   readonly count: number;

@@ -178,7 +178,7 @@ export const settingTable = {
   },
   priorities: {
     type: priorityList,
-    text: 'leadership priorities, the same on each server: the highest is preferred; unlisted servers have 0',
+    text: 'leadership priorities: the highest is preferred; unlisted servers have 0',
   },
   'read-mode': {
     type: oneOf('mode', ['read-index', 'lease']),

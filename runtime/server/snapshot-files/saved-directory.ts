@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPeerCodec } from '../../../generated/messages/peer-codec.ts';
 import type { LogEntry, LogIndex, LogPosition, NodeId, Term } from '../../../generated/vocabulary.ts';
+import { defined } from '../../base/assert.ts';
 import { DamagedSnapshotError, describeDamage } from '../../base/errors.ts';
 import { codeOf, messageOf } from '../../base/value-kinds.ts';
 import { NodeMachine } from '../../member/node-machine.ts';
@@ -17,12 +18,14 @@ import type { DiskImage } from '../../raft/storage/storage.ts';
 import { StorageFailedError, StorageLockedError } from '../../raft/storage/storage-errors.ts';
 import { STORE_VERSION } from '../../store/command-version.ts';
 import { KeyValueMachine } from '../../store/key-value-machine.ts';
+import type { KeyValueStore } from '../../store/key-value-store.ts';
 import { encodeRequest } from '../../store/request-encoding.ts';
 import { decodeResult, encodeResult } from '../../store/result-encoding.ts';
 import { snapshotBlobs } from '../api/etcd/services/snapshot-blobs.ts';
 import { newSecret } from '../backend/new-secret.ts';
 import { CommandLineError, say } from '../command-line/command-errors.ts';
 import { dataDirError } from '../command-line/serve/start-failure.ts';
+import { throwUnlessReplaceable } from './earlier-backup.ts';
 import { hasLibraryData, WITHOUT_LIBRARY_DATA } from './library-data.ts';
 import { lostChangesWarnings } from './lost-changes.ts';
 import { replaceFile } from './replace-file.ts';
@@ -32,9 +35,9 @@ const MALFORMED = Buffer.from(encodeResult({ kind: 'refused', refusal: 'malforme
 /**
  * Replays the directory's snapshot and whole log, and atomically replaces `path` with the result. The commit
  * index is not stored, so possibly uncommitted entries are included. Does not modify the directory. Rejects
- * with a RaftError.
+ * with a RaftError, also if the file would lack data of the library, unless `etcdKeysOnly` accepts that.
  */
-export async function saveDirectory(dataDir: string, path: string) {
+export async function saveDirectory(dataDir: string, path: string, { etcdKeysOnly = false } = {}) {
   try {
     if (statSync(join(dataDir, VOTE_FILE), { throwIfNoEntry: false }) === undefined) {
       throw new CommandLineError(
@@ -46,16 +49,19 @@ export async function saveDirectory(dataDir: string, path: string) {
       // Apply the log up to its last entry, whether that is committed or not.
       const last = endOf(data.image);
       if (last.index === 0) throw noData(dataDir, data.nodeId);
-      return { machine: await machineFrom(data), server: data.nodeId, last };
+      return { machine: await machineFrom(data, etcdKeysOnly), server: data.nodeId, last };
     });
+    // `readable` is the whole store, and has a narrower type only for the sake of fast reads.
+    const store = defined(machine.readable) as KeyValueStore;
+    throwUnlessReplaceable(path, store);
     await writeSnapshot(machine, path);
-    return { server, revision: machine.readable?.revision ?? 0, last };
+    return { server, revision: store.revision, last };
   } catch (thrown) {
     throw explainFailure(thrown, dataDir);
   }
 }
 
-async function machineFrom(storage: StoredData): Promise<KeyValueMachine> {
+async function machineFrom(storage: StoredData, etcdKeysOnly: boolean): Promise<KeyValueMachine> {
   const machine = new KeyValueMachine({ checksum: zlibChecksum });
   const stateMachine = new NodeMachine(machine, systemClock, STORE_VERSION);
   const { snapshot, log } = storage.image;
@@ -68,8 +74,10 @@ async function machineFrom(storage: StoredData): Promise<KeyValueMachine> {
     if (entry.kind !== 'command') continue;
     if (MALFORMED.equals(stateMachine.apply(entry.command))) throw foreignCommand(entry);
   }
-  if (hasLibraryData((request) => decodeResult(stateMachine.localStore.query(encodeRequest(request)))))
+  if (hasLibraryData((request) => decodeResult(stateMachine.localStore.query(encodeRequest(request))))) {
+    if (!etcdKeysOnly) throw incompleteBackup();
     say(WITHOUT_LIBRARY_DATA);
+  }
   for (const warning of lostChangesWarnings(machine)) say(warning);
   return machine;
 }
@@ -99,6 +107,13 @@ function noData(dataDir: string, server: string): CommandLineError {
   return new CommandLineError(
     `Cannot save the data in ${dataDir}: ${server} has never received any data. Use the directory of ` +
       'another server.',
+  );
+}
+
+function incompleteBackup(): CommandLineError {
+  return new CommandLineError(
+    `Cannot save all data of this server. ${WITHOUT_LIBRARY_DATA}\n` +
+      "To save only the data of etcd's API, add --etcd-keys-only, and keep a copy of the directory.",
   );
 }
 

@@ -178,7 +178,7 @@ export const settingTable = {
   },
   priorities: {
     type: priorityList,
-    text: 'leadership priorities, the same on each server: the highest is preferred; unlisted servers have 0',
+    text: 'leadership priorities: the highest is preferred; unlisted servers have 0',
   },
   'read-mode': {
     type: oneOf('mode', ['read-index', 'lease']),
@@ -232,8 +232,7 @@ export const settingTable = {
   },
   cors: {
     type: origins,
-    initial: '*',
-    text: 'allowed CORS origins, separated by commas; * means all',
+    text: 'origins of web pages that may send requests, separated by commas; * means all (default: none)',
   },
   'snapshot-count': {
     ...limit('entries', 1_000_000, MAX_ENTRIES),

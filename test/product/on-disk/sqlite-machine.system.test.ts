@@ -203,6 +203,16 @@ it('a migration that is inserted before one that has run is refused, and nothing
   expect(query('SELECT balance, tag FROM accounts')).toEqual([{ balance: 100, tag: null }]);
 });
 
+it('two migrations that differ only in their values are refused before either runs', async () => {
+  const { session, query } = await savedWith();
+  const add = (name: string) => [sql`INSERT INTO accounts VALUES (${name}, 1)`];
+
+  const twins = migrate(session, [...migrations, add('Ann'), add('Bob')]);
+
+  await expect(twins).rejects.toThrow('Migration 3 has the SQL of an earlier one');
+  expect(query('SELECT * FROM accounts')).toEqual([]);
+});
+
 it('of two programs that append different migrations at once, one is refused', async () => {
   const { session } = await open();
 

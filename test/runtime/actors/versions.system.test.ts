@@ -361,6 +361,23 @@ describe('list', () => {
     ]);
   });
 
+  it('names an actor that migrate cannot convert, and goes on once that is stopped', async () => {
+    const cluster = await startCluster();
+    await openActors(cluster, older).start('a');
+    const actors = openActors(cluster, newer, { version: 2, migrate: ({ context }) => context.user.name });
+    await actors.start('b');
+
+    const listed = await all(actors.list());
+
+    expect(listed.map(({ id, error }) => [id, error?.name])).toEqual([
+      ['a', 'ChartChangedError'],
+      ['b', undefined],
+    ]);
+    await expect(all(actors.list({ state: 'open' }))).rejects.toThrow('Cannot list m/a: migrate has thrown');
+    await actors.stop('a');
+    expect(await all(actors.list({ state: 'open' }))).toMatchObject([{ id: 'b' }]);
+  });
+
   it('refuses an actor of a higher version, whose state and context it would misread', async () => {
     const cluster = await startCluster();
     await openActors(cluster, newer, { version: 2, migrate }).start('a');

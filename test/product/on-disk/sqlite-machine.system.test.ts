@@ -204,13 +204,13 @@ it('a migration that is inserted before one that has run is refused, and nothing
 });
 
 it('two migrations that differ only in their values are refused before either runs', async () => {
-  const { session, query } = await savedWith();
+  const { session, query } = await savedWith('Eve');
   const add = (name: string) => [sql`INSERT INTO accounts VALUES (${name}, 1)`];
 
   const twins = migrate(session, [...migrations, add('Ann'), add('Bob')]);
 
   await expect(twins).rejects.toThrow('Migration 3 has the SQL of an earlier one');
-  expect(query('SELECT * FROM accounts')).toEqual([]);
+  expect(query('SELECT name FROM accounts')).toEqual([{ name: 'Eve' }]);
 });
 
 it('of two programs that append different migrations at once, one is refused', async () => {

@@ -27,14 +27,14 @@ export class AbortError extends RaftError {
  */
 const unwinding = new Error('The call was aborted.');
 
-/** Travels with the requests of one call. */
+/** The abort state of one call, which is passed along with each of its requests. */
 export class Abort {
   aborted = false;
   /** How many commands have been sent for the call. */
   commandCount = 0;
-  /** Each releases what a request holds. */
+  /** Called on the abort. Each releases what a request holds. */
   readonly listeners: (() => void)[] = [];
-  /** Calls with the same source are aborted together. */
+  /** The caller's signal, or else this object. Calls with the same source are aborted together. */
   readonly source: object;
 
   constructor(signal?: AbortSignal) {
@@ -103,7 +103,7 @@ export function sendFor<Result>(
   return send(abort).finally(() => end(calls.length));
 }
 
-/** Throws InvalidOptionsError. Ignores the index that `keys.map(method)` passes in the place of options. */
+/** Returns the signal, or throws InvalidOptionsError. Ignores an index, as from `keys.map(method)`. */
 export function signalIn(call: string, options: CallOptions | undefined): AbortSignal | undefined {
   if (options == null || typeof options === 'number') return undefined;
   if ('aborted' in Object(options))
@@ -113,7 +113,10 @@ export function signalIn(call: string, options: CallOptions | undefined): AbortS
   return options.signal ?? undefined;
 }
 
-/** For a call that is no callback of an array. There a number is no index, and may be meant as a TTL. */
+/**
+ * Rejects a number in the place of options, because it may be meant as a TTL. Use it for methods that are not
+ * array callbacks, so that the number cannot be an index.
+ */
 export function refuseNumber(call: string, options: unknown): void {
   if (typeof options === 'number') refuseExtraArguments(call, [options]);
 }
@@ -140,14 +143,14 @@ export function abortable<Result>(
   });
 }
 
-/** The calls of a signal share their errors, because capturing a stack trace costs more than a call. */
+/** Rejects a call. A signal's calls share `errors`, because a stack trace costs more than a call. */
 type Listener = (errors: Partial<Record<Outcome, AbortError>>) => void;
 
 const listenersBySignal = new WeakMap<AbortSignal, { all: Set<Listener>; callAll: () => void }>();
 
 /**
- * Returns a function that removes the listener. All calls share one listener of the signal, because Node
- * warns of a leak at the eleventh, and searches them all to add another.
+ * Calls `listener` on the abort, and returns a function that removes it. All calls share one listener of the
+ * signal, because Node warns of a leak at the eleventh, and searches them all to add another.
  */
 export function onAbort(signal: AbortSignal | undefined, listener: Listener): () => void {
   if (signal == null) return () => {};

@@ -13,10 +13,10 @@ import { Abort } from './abort.ts';
 import { FlightLimit } from './flight-limit.ts';
 
 const MAX_IN_FLIGHT = 256;
-/** Half of what a member accepts from a client. Each request counts as at least 1 KiB. */
+/** A `SharedLoad`'s limit: half of what a member accepts from a client. Requests count as 1 KiB or more. */
 const MAX_SHARED_BYTES = 16 * 1024 * 1024;
 const REQUEST_BYTES = 1024;
-/** Later calls wait for a batch to return, so only a batch that saves much work is worth it. */
+/** The smallest batch. Later calls wait for it to return, so it must save much work to be worth it. */
 const MIN_BATCH_CALLS = 8;
 export const MAX_BATCH_CALLS = 256;
 const MAX_BATCH_BYTES = 256 * 1024;
@@ -34,7 +34,7 @@ const MAX_OPEN_BYTES = 256 * 1024 * 1024;
 /** The approximate memory of a waiting call, without its argument. */
 const OVERHEAD_BYTES = 256;
 
-/** After these errors, the next call would fail in the same way. Others concern only their own call. */
+/** The errors after which the next call would fail in the same way. Others concern only their own call. */
 const OUTAGES: ReadonlySet<string> = new Set([
   'NoLeaderError',
   'MisconfigurationError',
@@ -52,7 +52,7 @@ export type CallOutcome<Result> = { readonly result: Result } | { readonly error
 export class SharedLoad {
   /** The sum over the requests in flight, each with a minimum size: see `CallWindow.#count`. */
   bytes = 0;
-  /** Those of the host or client, whose close must reach the calls that wait for any shard. */
+  /** The pending writes of the host or client, whose close must reach the calls that wait for any shard. */
   readonly writes: PendingWrites;
 
   constructor(writes = new PendingWrites()) {
@@ -61,13 +61,13 @@ export class SharedLoad {
 }
 
 export interface CallSender<Item, Result> {
-  /** While it is high, each window has only one request in flight. */
+  /** The load of the connection. While it is high, each window has only one request in flight. */
   readonly load?: SharedLoad;
-  /** Rejects only if there is no response. */
+  /** Sends one call. Rejects only if there is no response. */
   send(item: Item, abort?: Abort): Promise<CallOutcome<Result>>;
-  /** Default: every call is sent alone. */
+  /** How calls are combined into one request. Default: every call is sent alone. */
   readonly batches?: {
-    /** Fewer calls are sent alone. Default: 8. */
+    /** The smallest batch; fewer calls are sent alone. Default: 8. */
     readonly minCalls?: number;
     /** True if `send` resolves with the outcomes of all calls. Later calls then need not wait for it. */
     readonly isNeverCut?: boolean;
@@ -84,9 +84,9 @@ interface Call<Item, Result> {
   readonly abort: Abort | undefined;
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
-  /** Counts the calls of the window. */
+  /** Its sequence number in the window. */
   readonly number: number;
-  /** Null for the last call of the queue, and for one that has left it. */
+  /** The next call in the queue. Null for the last one, and for one that has left the queue. */
   next: Call<Item, Result> | null;
   /** Set once: the call is settled and its bytes are released. */
   hasEnded: boolean;
@@ -132,7 +132,10 @@ export class CallWindows {
     return this.#limits.requestTimeoutMs ?? defaultRequestLimits.requestTimeoutMs;
   }
 
-  /** @internal Such a call skips the queue, so that it is rejected at once, with the name of the limit. */
+  /**
+   * @internal Whether a call exceeds `maxRequestBytes`. It then skips the queue, so that it is rejected at
+   * once, with the name of the limit.
+   */
   isTooLarge(bytes: number): boolean {
     return bytes > (this.#limits.maxRequestBytes ?? defaultRequestLimits.maxRequestBytes);
   }
@@ -168,7 +171,7 @@ export class CallWindow<Item, Result> {
   readonly #writes: PendingWrites;
   /** The queue. It includes a batch in flight that may be cut, and cancelled calls until they are first. */
   #first: Call<Item, Result> | null = null;
-  /** Null exactly if `#first` is. Otherwise the window is in `PendingWrites.queues`. */
+  /** The end of the queue; null exactly if `#first` is. Otherwise the window is in `PendingWrites.queues`. */
   #last: Call<Item, Result> | null = null;
   /** The load that has left the queue and not yet returned. A batch that may be cut is not part of it. */
   #inFlightCount = 0;
@@ -185,7 +188,7 @@ export class CallWindow<Item, Result> {
   #aloneCount = 0;
   /** The number of the latest call. Numbers ascend along the queue. */
   #callCount = 0;
-  /** Only grows. If it has not changed while a request failed, that was an outage. */
+  /** The number of responses so far. If it has not changed while a request failed, that was an outage. */
   #responseCount = 0;
   /** True while a run of `#sendWaiting` is pending, so at most one is. */
   #willSend = false;
@@ -196,7 +199,7 @@ export class CallWindow<Item, Result> {
     this.#writes = (sender.load ?? windows).writes;
   }
 
-  /** The item must not change afterwards. Rejects with the outcome 'refused' if the call was never sent. */
+  /** Queues a call, whose item must not change. Rejects with the outcome 'refused' if it was never sent. */
   run(item: Item, bytes: number, abort?: Abort): Promise<Result> {
     if (this.#windows.isTooLarge(bytes))
       return this.#sender
@@ -267,7 +270,7 @@ export class CallWindow<Item, Result> {
     }
   };
 
-  /** One request may always be in flight, or else a call above the limit would never be sent. */
+  /** Whether the call fits. One always does, or else a call above the limit would never be sent. */
   #hasRoomFor({ bytes }: Call<Item, Result>): boolean {
     if (this.#inFlightCount === 0) return true;
     if (this.#inFlightCount >= MAX_IN_FLIGHT || this.#inFlightBytes + bytes > this.#limit.bytes) return false;
@@ -321,7 +324,7 @@ export class CallWindow<Item, Result> {
     this.#aloneCount = Math.max(0, this.#aloneCount - 1);
   }
 
-  /** Errors do not count: one that is raised in this process would look like a very short round trip. */
+  /** Records a response. Errors do not count: a local one would look like a very short round trip. */
   #noteResponse(bytes: number, sentMs: number): void {
     this.#responseCount += 1;
     this.#limit.noteResponse(bytes, { sentMs, nowMs: this.#windows.clock.nowMs() }, this.#first !== null);
@@ -337,7 +340,7 @@ export class CallWindow<Item, Result> {
     if (load !== undefined) load.bytes += sign * Math.max(bytes, leastBytes);
   }
 
-  /** No call of such a batch comes back, so they leave the queue, and later ones may follow at once. */
+  /** Sends a batch that is never cut. Its calls leave the queue, so later ones may follow at once. */
   #sendWhole(batch: readonly Call<Item, Result>[]): void {
     const bytes = bytesOf(batch);
     for (const _ of batch) this.#shift(defined(this.#head()));
@@ -348,7 +351,7 @@ export class CallWindow<Item, Result> {
     this.#count(1, bytes, batch.length);
   }
 
-  /** Never rejects. The calls without an outcome stay in the queue, and are sent again. */
+  /** Sends a batch, and never rejects. The calls without an outcome stay in the queue, and are sent again. */
   async #sendBatch(batch: readonly Call<Item, Result>[]): Promise<void> {
     const onFailure = this.#failureHandler();
     const shared = batch[0]?.abort && Abort.sharedBy(batch.map(({ abort }) => abort));
@@ -376,7 +379,7 @@ export class CallWindow<Item, Result> {
     this.#continue();
   }
 
-  /** In a later turn, so that calls that fail at once cannot block the event loop. */
+  /** Sends the waiting calls in a later turn, so that calls that fail at once cannot block the event loop. */
   #continue(): void {
     if (this.#willSend || this.#head() === null) return;
     this.#willSend = true;
@@ -384,7 +387,8 @@ export class CallWindow<Item, Result> {
   }
 
   /**
-   * A call that fails while nothing gets a response has used up its timeout. So have the calls that waited
+   * Returns the error handler for a request, which rejects the calls that have waited through an outage. A
+   * request that fails while nothing gets a response has used up its timeout. So have the calls that waited
    * for all of that time, which would otherwise each wait for a timeout of their own.
    */
   #failureHandler(): (cause: unknown) => void {
@@ -397,7 +401,7 @@ export class CallWindow<Item, Result> {
     };
   }
 
-  /** Idempotent: an abort may end a call before its response does. */
+  /** Settles a call and releases its bytes. Idempotent, because an abort may come before the response. */
   #end(call: Call<Item, Result>, outcome: CallOutcome<Result>): void {
     if (call.hasEnded) return;
     call.hasEnded = true;
@@ -407,7 +411,7 @@ export class CallWindow<Item, Result> {
   }
 }
 
-/** Neither is negative, and no bytes are left without a call. */
+/** Whether neither number is negative, and no bytes are left without a call. */
 const isBalanced = (count: number, bytes: number) => (count === 0 ? bytes === 0 : count > 0 && bytes >= 0);
 
 const bytesOf = (calls: readonly { readonly bytes: number }[]) =>
@@ -424,5 +428,5 @@ export function refusalAfter(cause: RaftError): RaftError {
   return new RequestTimeoutError(message, 'refused');
 }
 
-/** The calls made up to this time have waited for nearly as long as a request that has failed. */
+/** The time up to which calls fail together with a request, because they have waited nearly as long. */
 export const endOfBurstMs = (sentMs: number, failedMs: number) => sentMs + (failedMs - sentMs) / 20;

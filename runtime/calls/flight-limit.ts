@@ -6,15 +6,18 @@
 const MIN_BYTES = 64 * 1024;
 const MAX_BYTES = 4 * 1024 * 1024;
 /**
- * A write may wait for the sync before its own, and so take twice as long as the fastest one. One that takes
- * this much longer still has waited behind other calls.
+ * The limit shrinks if a response takes this much longer than twice the fastest one. A write may wait for the
+ * sync before its own, and so take twice as long. One that is later still has waited behind other calls.
  */
 const MAX_QUEUED_MS = 250;
-/** A process that begins during the imports of others has never seen a fast response. */
+/**
+ * The limit always shrinks if a response takes longer than this, because a process that starts during the
+ * imports of others has never seen a fast response to compare with.
+ */
 const MAX_RESPONSE_MS = 2500;
-/** Above this, the limit grows by only a quarter per round trip, so that many processes do not overshoot. */
+/** The latency above which growth is a quarter per round trip, so that many processes do not overshoot. */
 const SLOW_RESPONSE_MS = 750;
-/** After such a pause the limit starts over, as in TCP: others may have begun to use the links. */
+/** After this idle time the limit starts over, as in TCP: others may have begun to use the links. */
 const IDLE_MS = 1000;
 
 export class FlightLimit {
@@ -22,7 +25,7 @@ export class FlightLimit {
   #fastestMs = Number.POSITIVE_INFINITY;
   #respondedMs = Number.NEGATIVE_INFINITY;
 
-  /** In one round trip, the limit can double or halve. `hasBacklog` is true if calls wait to be sent. */
+  /** Adjusts the limit, which can double or halve per round trip. `hasBacklog` is true if calls wait. */
   noteResponse(bytes: number, { sentMs, nowMs }: Record<'sentMs' | 'nowMs', number>, hasBacklog: boolean) {
     const tookMs = nowMs - sentMs;
     this.#respondedMs = nowMs;
@@ -36,7 +39,7 @@ export class FlightLimit {
     if (!hasBacklog) this.#fastestMs = Number.POSITIVE_INFINITY;
   }
 
-  /** Call this before sending, if nothing is in flight. */
+  /** Resets the limit after an idle period. Call it before sending, if nothing is in flight. */
   resume(nowMs: number): void {
     if (nowMs - this.#respondedMs >= IDLE_MS) this.bytes = MIN_BYTES;
   }

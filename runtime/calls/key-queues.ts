@@ -10,14 +10,14 @@ import { type CallWindows, endOfBurstMs, isOutage, refusalAfter } from './call-w
 
 /** A call that waits for those before it on its key. */
 export interface QueuedCall {
-  /** Consecutive calls that have the same runner may share a command. */
+  /** Executes the call. Consecutive calls that have the same runner may share a command. */
   readonly runner: Runner<never>;
   /** The size that counts against the limits of the process while the call waits, if any does. */
   readonly bytes?: number;
   readonly abort: Abort | undefined;
   readonly calledMs: number;
   readonly reject: (error: unknown) => void;
-  /** Set if it has shared a command whose error may be the fault of another call. */
+  /** True if it must be sent alone, because the error of a shared command may be due to another call. */
   isAlone?: boolean;
 }
 
@@ -34,7 +34,7 @@ export class KeyQueue {
   settleWinner: (() => void) | undefined;
   /** The time of the first conflict since an update last succeeded. */
   conflictMs: number | undefined;
-  /** None of them has had an effect. */
+  /** The waiting calls, in order. None of them has had an effect. */
   #waiting: QueuedCall[] = [];
 
   constructor(windows: CallWindows) {
@@ -125,7 +125,7 @@ const claimRunner: Runner<Claim> = {
 
 export class KeyQueues {
   readonly windows: CallWindows;
-  /** A key has an entry while one of its calls is in progress. It is null until another has had to wait. */
+  /** The queue of each key that has a call in progress. It is null until another call has had to wait. */
   readonly #queues = new Map<string, KeyQueue | null>();
 
   /** The waiting calls count against the limits of `windows`, and a close that runs out of time ends them. */

@@ -23,7 +23,7 @@ export interface Write {
 /** The keys of a table, or of all maps of a store. */
 export interface Keyspace {
   readonly queues: KeyQueues;
-  /** Sets its keys apart from those of other keyspaces in `queues`. */
+  /** Precedes each key in `queues`, to set it apart from the keys of other keyspaces. */
   readonly prefix: string;
   /** Applies a command for this key exactly once, and resolves with {@link conditionHeld}. */
   change(key: ByteString, command: Operation, abort?: Abort): Promise<boolean>;
@@ -111,8 +111,9 @@ const send = (keyspace: Keyspace, write: Write, abort: Abort | undefined) =>
   keyspace.change(write.key, commandOf(write), abort);
 
 /**
- * The first write determines the value, so the others can be evaluated here. `write` has the condition of the
- * first and the final value. If that is a compare-and-set which fails, none of them has run.
+ * Merges the writes of one key into one, which has the condition of the first and the final value. The first
+ * determines the value, so the conditions of the later ones are evaluated here. If it is a compare-and-set
+ * that fails, none of them has run.
  */
 function merge(writes: readonly Write[]): { write: Write; laterResults: readonly boolean[] } {
   const first = defined(writes[0]);

@@ -88,7 +88,7 @@ export async function runNamedJob<Result>(
   }
 }
 
-/** The job's signal follows both the lock's and the caller's. */
+/** Runs the job with a signal that is aborted when the lock's or the caller's is. */
 async function runJob(job: LeaderJob<unknown>, lock: Lock, signal?: AbortSignal): Promise<JobOutcome> {
   if (signal == null) return await outcomeOf(() => job(lock));
   const either = new AbortController();

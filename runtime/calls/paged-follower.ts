@@ -8,7 +8,7 @@ import type { KeyValue, RangeResult } from '../store/results.ts';
 import type { KeyEvent } from '../store/watch/change-reader.ts';
 
 const PAIRS_PER_PAGE = 1000;
-/** Changes beyond this size are dropped during a listing, and the next listing finds their result. */
+/** The most that is held during a listing. Later changes are dropped; the next listing has their result. */
 const MAX_HELD_BYTES = 32 * 1024 * 1024;
 /** The approximate memory usage of an event without its key and value. */
 const EVENT_OVERHEAD_BYTES = 256;
@@ -26,7 +26,7 @@ export interface RangeReader {
   begin(readValue?: ReadValue, clock?: Clock): void;
   /** True if the reader would discard the values of the next page, and get them from `readValue` later. */
   readonly readsValuesLater?: boolean;
-  /** `keysOnly` is set only if `readsValuesLater` was. */
+  /** Receives a page of the listing. `keysOnly` is set only if `readsValuesLater` was. */
   pairs(pairs: readonly KeyValue[], keysOnly?: boolean): void;
   /** The listing is complete. No change comes before this. */
   end(): void;
@@ -45,9 +45,10 @@ export interface FollowerDependencies {
 }
 
 /**
- * Each page is read at the latest revision, so that neither a compaction nor a failover invalidates it. The
- * reader gets the keys that existed at the first page and still do at their own. The changes since the first
- * page are pulled meanwhile, before they are compacted, and are held until the reader has the last page.
+ * Passes a listing of the range to a reader, and then its changes. Each page is read at the latest revision,
+ * so that neither a compaction nor a failover invalidates it. The reader gets the keys that existed at the
+ * first page and still do at their own. The changes since the first page are pulled meanwhile, before they
+ * are compacted, and are held until the reader has the last page.
  */
 export abstract class PagedFollower<Dependencies extends FollowerDependencies> {
   protected readonly dependencies: Dependencies;
@@ -76,7 +77,7 @@ export abstract class PagedFollower<Dependencies extends FollowerDependencies> {
     return this.#nextPage === null && this.#held.length === 0;
   }
 
-  /** Further calls do nothing. */
+  /** Starts the listing. Further calls do nothing. */
   start(): void {
     if (this.#nextPage === undefined) void this.#run();
   }
@@ -87,13 +88,13 @@ export abstract class PagedFollower<Dependencies extends FollowerDependencies> {
     this.dependencies.onClosed();
   }
 
-  /** Ends the reader. */
+  /** Closes the follower, and tells the reader that no further calls follow. */
   stop(error?: unknown): void {
     this.close();
     this.dependencies.reader.stopped?.(error);
   }
 
-  /** Passes the page to `addPage`. If it does not, it is called again. */
+  /** Reads a page and passes it to `addPage`. If it does not, it is called again. */
   protected abstract readPage(request: RangeRequest): Promise<void> | void;
   /** Passes the changes after `revision` to `addChanges`, until `isClosed` or `hasMissed` is set. */
   protected abstract pull(revision: number): Promise<void>;
@@ -110,7 +111,7 @@ export abstract class PagedFollower<Dependencies extends FollowerDependencies> {
     this.#pulling ??= this.pull(revision);
   }
 
-  /** `events` is undefined if they were compacted. */
+  /** Delivers the changes, or holds them during a listing. `events` is undefined if they were compacted. */
   protected addChanges(events: readonly KeyEvent[] | undefined): void {
     if (events === undefined || this.#heldBytes > MAX_HELD_BYTES) this.hasMissed = true;
     else if (this.hasReadPairs) this.#deliver(events);
@@ -139,7 +140,7 @@ export abstract class PagedFollower<Dependencies extends FollowerDependencies> {
     }
   }
 
-  /** The store may reuse the buffer of a value. */
+  /** Copies an event that is to be held, because the store may reuse the buffer of its value. */
   #copy({ pair, ...event }: KeyEvent): KeyEvent {
     this.#heldBytes += EVENT_OVERHEAD_BYTES + pair.key.length + pair.value.length;
     return { ...event, pair: { ...pair, value: pair.value.slice() } };

@@ -30,9 +30,9 @@ import { comparedKey, OwnAttempts } from './own-attempts.ts';
 import { forStore, withoutMark } from './store-prefix.ts';
 import { encodeTokenFloor } from './token-floor.ts';
 
-/** Opening a session is retried, because the leader may fail before it responds. */
+/** How often to try to open a session, because the leader may fail before it responds. */
 const OPEN_SESSION_ATTEMPTS = 3;
-/** A failover costs a command one or two attempts. Further ones only add to the load that makes them fail. */
+/** The attempts without a pause. A failover costs one or two; more add to the load that makes them fail. */
 const PROMPT_ATTEMPTS = 3;
 const MAX_PAUSE_MS = 200;
 
@@ -50,7 +50,7 @@ export interface SharedStoreDependencies {
   readonly nameSuffix?: string;
   /** The limits that the program has set. */
   readonly limits?: Partial<RequestLimits> | undefined;
-  /** Default: a list of its own. */
+  /** Tracks the pending writes. Default: a list of its own. */
   readonly writes?: PendingWrites;
   /** Existing windows, which replace `limits` and `writes`. Default: windows of its own. */
   readonly windows?: CallWindows | undefined;
@@ -163,8 +163,8 @@ export class SharedStore {
   }
 
   /**
-   * @internal Call this if the next member may have another history. It may have given the id of this
-   * session to another client, unless the id is salted. The session is not closed, for the same reason.
+   * @internal Forgets the session unless its id is salted. Call it if the next member may have another
+   * history, and so may have given that id to another client. The session is not closed, for the same reason.
    */
   async dropUnsaltedSession(): Promise<void> {
     const opening = this.#session;
@@ -186,7 +186,7 @@ export class SharedStore {
     return undefined;
   }
 
-  /** The pauses have no jitter, so that calls that have failed together keep their order. */
+  /** Adds backoff to `send`. It has no jitter, so calls that have failed together keep their order. */
   #withBackoff(send: ProposingNode['propose']): ProposingNode {
     const { clock } = this.#dependencies;
     let attempts = 0;
@@ -199,7 +199,7 @@ export class SharedStore {
     return { propose };
   }
 
-  /** Unlike `relay`, it does not wait for the node after an abort, so that the session can move on. */
+  /** Sends a request. Unlike `relay`, it rejects at once after an abort, so that the session can move on. */
   #send(
     kind: 'command' | 'query',
     bytes: Uint8Array,
@@ -231,8 +231,9 @@ export class SharedStore {
 }
 
 /**
- * Most attempts with an unknown outcome have not run at all, so they count as one, and the leader counts
- * further runs itself. It cannot count those of the schema, so each member that was left counts.
+ * Returns a function that encodes the retry of a call, with the number of runs that may have been lost. Most
+ * attempts with an unknown outcome have not run at all, so they count as one, and the leader counts further
+ * runs itself. It cannot count those of the schema, so each member that was left counts.
  */
 function retriesOf(call: CallRequest): (unknown: RaftError) => Uint8Array {
   let leftCount = lostRunsOf(call);
@@ -242,7 +243,7 @@ function retriesOf(call: CallRequest): (unknown: RaftError) => Uint8Array {
   };
 }
 
-/** Retries if the outcome is unknown. That is safe, because an unused session simply expires. */
+/** Opens a session, and retries after an unknown outcome. That is safe, because an unused one expires. */
 async function openSessionWithRetries(node: ProposingNode, attempts: number): Promise<ClientSession> {
   try {
     return await openSession(node);

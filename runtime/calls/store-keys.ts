@@ -11,12 +11,12 @@ import type { KeyRange } from '../store/requests.ts';
 export const MAX_NAME_BYTES = 1024;
 
 /**
- * Its value names the history of the group. Clients cannot write it. A restore deletes the keys with this
- * prefix, so a restored cluster does not pass for the original.
+ * The key whose value identifies the group's history. Clients cannot write it. A restore deletes the keys
+ * with this prefix, so a restored cluster does not pass for the original.
  */
 export const HISTORY_KEY = keyOfText('clients/addresses/history');
 
-/** See token-offset.ts. A restore deletes it because of its prefix, and raises the log index instead. */
+/** The key for member/token-offset.ts. A restore deletes it by prefix, and raises the log index instead. */
 export const TOKEN_OFFSET_KEY = keyOfText('clients/addresses/token-offset');
 
 export function isName(value: unknown): value is string {
@@ -24,7 +24,7 @@ export function isName(value: unknown): value is string {
   return isWellFormedText(value) && utf8Length(value) <= MAX_NAME_BYTES;
 }
 
-/** Throws InvalidOptionsError. `what` says what the string names. */
+/** Throws InvalidOptionsError unless `text` is a valid name or key. `what` says what it names. */
 export function checkName(what: string, text: unknown): void {
   if (isName(text)) return;
   throw invalidArgument(
@@ -49,7 +49,7 @@ export function sharedBytesOfText(text: string): Uint8Array {
 /** The inverse of {@link bytesOfText}. Empty if the bytes are not UTF-8. */
 export const textOfBytes = (bytes: Uint8Array): string => readUtf8(bytes) ?? '';
 
-/** ASCII is its own encoding. */
+/** Whether the string is ASCII, and so needs no conversion to or from UTF-8. */
 function isAscii(text: string): boolean {
   return !/[\u0080-\uffff]/.test(text);
 }
@@ -128,7 +128,7 @@ export const scanOptions: TypesOf<EntryRange> = {
   limit: { least: 1, most: Number.MAX_SAFE_INTEGER, whole: true },
 };
 
-/** For the scans that a caller awaits. */
+/** The scan options with `signal`, for the scans that a caller awaits. */
 export const abortableScanOptions: TypesOf<EntryRange & { signal: unknown }> = {
   ...scanOptions,
   signal: 'any',

@@ -43,7 +43,7 @@ export function forMachine(payload: Uint8Array): Uint8Array {
   return isBytes(payload) && hasPrefix(payload) ? marked(FOR_MACHINE, payload) : payload;
 }
 
-/** The request must have the prefix. */
+/** Whether a request is for the store, and not for the state machine. It must have the prefix. */
 export function isForStore(request: Uint8Array): boolean {
   return request[PREFIX_BYTES] === FOR_STORE;
 }

@@ -29,7 +29,7 @@ export function updatedValue(
   );
 }
 
-/** Throws InvalidOptionsError if JSON cannot represent the value without loss. */
+/** Encodes a value as JSON. Throws InvalidOptionsError if JSON cannot represent it without loss. */
 export function encode(value: unknown): Uint8Array {
   return sharedBytesOfText(lenientJson(value));
 }

@@ -48,7 +48,10 @@ export class HistoryCompactor {
     this.#dependencies = dependencies;
   }
 
-  /** Call after each command. The compaction is proposed later, because the log is still being applied. */
+  /**
+   * Schedules a compaction if one is due. Call it after each command. The compaction is proposed later,
+   * because the log is still being applied.
+   */
   observe(): void {
     if (this.#state !== 'idle' || this.#revisionToCompact() === null) return;
     this.#state = 'busy';
@@ -74,7 +77,7 @@ export class HistoryCompactor {
     });
   }
 
-  /** Null if no compaction is due. A history that is too large is dropped entirely. */
+  /** The revision to compact to, or null if none is due. A history that is too large is dropped entirely. */
   #revisionToCompact(): number | null {
     const { localStore, mayCompact } = this.#dependencies;
     const { dataBytes, historyBytes, watchers } = localStore;

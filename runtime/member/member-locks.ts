@@ -15,18 +15,21 @@ import type { NodeMachine } from './node-machine.ts';
 interface MemberLocksDependencies extends Omit<LocksDependencies, 'turns' | 'isIrreplaceableLeader'> {
   readonly machine: NodeMachine;
   readonly store: MemberStore;
-  /** Null while the server is not running. */
+  /** The state of the Raft server; null while it is not running. */
   readonly server: () => Server | null;
   /**
-   * False before the server has started, unlike `server() === null`. Locks are restored from a snapshot at
-   * that time, and their expiry checks must be scheduled.
+   * Whether the server has stopped. Unlike `server() === null`, it is false before the start: locks are
+   * restored from a snapshot at that time, and their expiry checks must be scheduled.
    */
   readonly isStopped: () => boolean;
 }
 
 export class MemberLocks extends Locks {
   readonly #queues: LockQueues;
-  /** A key has several callbacks if a client has reconnected, and its old connection is not yet closed. */
+  /**
+   * The callbacks that wait for the turn of each request. A key has several if a client has reconnected, and
+   * its old connection is not yet closed.
+   */
   readonly #waiting = new Map<ByteString, Set<() => void>>();
 
   constructor(dependencies: MemberLocksDependencies) {
@@ -65,7 +68,7 @@ export class MemberLocks extends Locks {
     return super.isUsed || this.#queues.entries.size > 0;
   }
 
-  /** @internal See `LockTurns`. For the requests of this process, and for those of clients. */
+  /** @internal Implements `LockTurns`, for the requests of this process and for those of clients. */
   waitForTurn(key: ByteString, onTurn: () => void): () => void {
     const callbacks = this.#waiting.get(key) ?? new Set();
     this.#waiting.set(key, callbacks.add(onTurn));
@@ -76,8 +79,9 @@ export class MemberLocks extends Locks {
   }
 
   /**
-   * @internal A holder needs only the leader's response. A request that awaits its turn here needs this
-   * server's replica too, or it would block the others with a lock that it does not know it has.
+   * @internal Whether the command renews a request that does not await its turn here. A holder needs only the
+   * leader's response. A waiting request needs this server's replica too, or it would block the others with a
+   * lock that it does not know it has.
    */
   isRenewalOfHolder(command: Uint8Array): boolean {
     const key = renewedKeyIn(command);
@@ -124,7 +128,7 @@ export class LockExpiry {
     this.#dependencies = dependencies;
   }
 
-  /** Call when a request may have been added. Checks continue until no request is left. */
+  /** Starts the checks, which continue until no request is left. Call it when one may have been added. */
   begin(): void {
     const { clock, entries, isStopped } = this.#dependencies;
     if (this.#isScheduled || isStopped() || entries().size === 0) return;

@@ -33,7 +33,7 @@ export class MemberStore extends SharedStore {
   readonly #turns: KeyTurns;
   readonly #history: HistoryCompactor;
   readonly #followers = new Set<RangeFollower>();
-  /** Never reset. A follower that is created afterwards is stopped at once, or its reader would hang. */
+  /** True for good after `stop`. A later follower is stopped at once, or its reader would hang. */
   #hasStopped = false;
 
   constructor(dependencies: MemberStoreDependencies) {
@@ -138,7 +138,7 @@ export class MemberStore extends SharedStore {
     return this.#localStore.watchers.open(watched, from, onEvents);
   }
 
-  /** Call when the node has stopped. */
+  /** Releases the waiting changes, and stops compacting and following. Call it when the node has stopped. */
   stop(): void {
     this.#hasStopped = true;
     this.#turns.stop();
@@ -151,7 +151,7 @@ export class MemberStore extends SharedStore {
     return mapsIn(this.#dependencies.machine.handlers, name);
   }
 
-  /** A contended change first yields to other processes. */
+  /** Makes a change of a contended key wait, so that it yields to other processes. */
   protected override turnFor(command: Uint8Array): Promise<void> | undefined {
     return this.#turns.turnFor(command);
   }

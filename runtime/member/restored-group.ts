@@ -15,7 +15,7 @@ export interface RestoredGroup {
   /** The snapshot of a NodeMachine. The chunks must stay valid. */
   readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   readonly voters: readonly string[];
-  /** They get their votes once they have the data. The remaining members stay learners. */
+  /** The members that become voters once they have the data. The remaining ones stay learners. */
   readonly futureVoters: readonly string[];
   /** The address of each member, by id. */
   readonly members: Readonly<Record<string, string>>;
@@ -29,8 +29,9 @@ export interface RestoredGroup {
 const TERM = 1 as Term;
 
 /**
- * A job's fencing token is a log index, and a lock's is a revision, so both start at `tokenFloor`. The
- * storage must be open and have no log. After a crash it has the whole snapshot or none.
+ * Writes the group's first snapshot. Its log index and its revision start at `tokenFloor`, because they are
+ * the fencing tokens of jobs and of locks. The storage must be open and have no log. After a crash it has the
+ * whole snapshot or none.
  */
 export async function writeRestoredGroup(storage: Storage, group: RestoredGroup): Promise<void> {
   const index = group.tokenFloor as LogIndex;
@@ -50,7 +51,10 @@ export async function writeRestoredGroup(storage: Storage, group: RestoredGroup)
   await storage.write({ termAndVote: null, logStart: { index, term: TERM, keepsRest: false }, entries: [] });
 }
 
-/** The application's own snapshot is copied, so its code is not needed. The store's sessions are dropped. */
+/**
+ * Yields the backup's snapshot, without the store's sessions and the old cluster's keys. The application's
+ * own snapshot is copied, so its code is not needed.
+ */
 async function* restoredSnapshot({
   chunks,
   tokenFloor,
@@ -93,7 +97,9 @@ async function* restoredSnapshot({
 
 class RestoredStore extends KeyValueMachine {
   /**
-   * A lock request that stayed would get its turn with an old token, lower than some that were given since.
+   * Deletes the old cluster's lock requests, members and client addresses, sets the history, and raises the
+   * revision. The requests must go, because their fencing tokens are lower than some that were issued after
+   * the backup.
    */
   leaveOldCluster(revision: number, history: Uint8Array): void {
     this.withStore(new Uint8Array(0), (store) => {

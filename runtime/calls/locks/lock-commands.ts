@@ -23,7 +23,8 @@ import { plainPutIn } from '../store-prefix.ts';
 export const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 
 /**
- * Sorts after the digits with which the names of exclusive requests begin, so each mode has a key range.
+ * The start of a shared request's name. It sorts after the digits with which the names of exclusive requests
+ * begin, so each mode has a key range.
  *
  * Shared requests need no cluster version. A release without them makes only exclusive requests, and those
  * wait for every older key below the prefix of the lock, whatever its mode.
@@ -66,10 +67,10 @@ interface LockRequestValue {
 
 export const writeValue = (value: LockRequestValue): Uint8Array => bytesOfText(JSON.stringify(value));
 
-/** No job can rely on a request with an invalid value, so it expires at once. */
+/** Stands for an invalid value. No job can rely on such a request, so it expires at once. */
 const invalidValue: LockRequestValue = { ttlMs: 0, server: '' };
 
-/** Never throws: every member reads every value, so an error here would stop the whole cluster. */
+/** Decodes a request's value. Never throws: every member reads it, so an error would stop the cluster. */
 export function readValue(bytes: Uint8Array): LockRequestValue {
   try {
     const { ttlMs, server } = JSON.parse(textOfBytes(bytes));

@@ -32,7 +32,7 @@ export interface LockQueueEntry extends QueuedRequest {
 interface LinkedEntry extends LockQueueEntry, QueuePosition {
   /** The id of the member or client that made the request. */
   readonly clientId: string;
-  /** Once true, it stays true: new requests join behind this one. */
+  /** Whether the request may hold the lock. It stays true, because new requests join behind this one. */
   hasTurn: boolean;
   previous: LinkedEntry | null;
   next: LinkedEntry | null;
@@ -66,7 +66,7 @@ export class LockQueues implements RangeReader {
     this.#tails.clear();
   }
 
-  /** A listing is in key order, so an older request may still follow. No request gets its turn before `end`. */
+  /** Adds a page. It is in key order, so an older request may follow, and none gets a turn before `end`. */
   pairs(pairs: readonly KeyValue[]): void {
     for (const pair of pairs) this.#add(pair);
   }
@@ -130,7 +130,10 @@ export class LockQueues implements RangeReader {
     this.#giveTurns(next);
   }
 
-  /** A turn depends only on the previous request, so the first request that does not change ends the walk. */
+  /**
+   * Gives their turns to the requests from `first` on. A turn depends only on the previous request, so the
+   * first request that does not change ends the walk.
+   */
   #giveTurns(first: LinkedEntry | null): void {
     for (let entry = first; entry !== null; entry = entry.next) {
       if (entry.hasTurn || !requestHasTurn(entry.mode, entry.previous)) return;
@@ -141,7 +144,7 @@ export class LockQueues implements RangeReader {
 }
 
 const REQUESTS_PER_PAGE = 2000;
-/** A listing starts again if its revision is compacted between two pages. */
+/** How often a listing may start again because its revision was compacted between two pages. */
 const MAX_RESTARTS = 5;
 
 /** A request for a lock, from any process. */

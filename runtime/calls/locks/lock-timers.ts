@@ -10,7 +10,10 @@ interface LockTimerLengths {
   readonly leaderTimeoutMs: number;
 }
 
-/** `delay` is the number in the chart. Except for `leaderTimeout`, it counts renewal intervals. */
+/**
+ * The length of a timer. `delay` is its number in the chart, which counts renewal intervals, except for
+ * `leaderTimeout`.
+ */
 export function lockTimerLengthMs(timer: string, delay: number, lengths: LockTimerLengths): number {
   return delay * (timer === 'leaderTimeout' ? lengths.leaderTimeoutMs : lengths.ttlMs / RENEWALS_PER_TTL);
 }

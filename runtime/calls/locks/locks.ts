@@ -41,14 +41,14 @@ import { allLocks, joinCommand, lockPrefix, MAX_TTL_MS, requestKey } from './loc
 import { type LockSnapshot, queryLocks } from './lock-queues.ts';
 import { DEFAULT_TTL_MS, lockTimerLengthMs, RENEWALS_PER_TTL } from './lock-timers.ts';
 
-/** A lock must outlive an election, during which it cannot be renewed. */
+/** The minimum TTL. A lock must outlive an election, during which it cannot be renewed. */
 const MIN_TTL_ELECTION_TIMEOUTS = 3;
 /**
  * The maximum number of lock requests per process. A name has at most 1 KiB, so this also bounds the memory
  * on the servers.
  */
 const MAX_REQUESTS = 32_768;
-/** The renewals of more requests than this would keep the disks of the servers busy with small batches. */
+/** The request count above which renewals are aligned, or small batches would keep the disks busy. */
 const MAX_UNALIGNED_REQUESTS = 100;
 
 export interface LockOptions {
@@ -92,9 +92,9 @@ export interface LocksDependencies extends LockRequestDependencies {
 export class Locks {
   readonly #dependencies: LocksDependencies;
   readonly #requests = new Set<LockRequest>();
-  /** Null while there are no requests. */
+  /** Whether a leader was reachable at the last `observe`. Null while there are no requests. */
   #reachesLeader: boolean | null = null;
-  /** Set when the node is closed. */
+  /** The error for further requests. Set when the node is closed. */
   #closing: NodeStoppedError | null = null;
   #knowsTiming: boolean;
 
@@ -179,7 +179,7 @@ export class Locks {
     return this.#requests.size > 0;
   }
 
-  /** Call when `reachesLeader` may have changed. */
+  /** Tells the requests if a leader was lost or found. Call it when `reachesLeader` may have changed. */
   observe(): void {
     const reachesLeader = this.#requests.size === 0 ? null : this.#dependencies.reachesLeader();
     if (reachesLeader === this.#reachesLeader) return;
@@ -206,7 +206,7 @@ export class Locks {
     await Promise.all(ended);
   }
 
-  /** Call when the server or client has stopped. */
+  /** Rejects the waiting requests, and gives up the held locks. Call it when the server or client stops. */
   stop(reason: NodeStoppedError): void {
     this.#closing = refusalFor(reason);
     for (const request of this.#requests) request.stop(reason, this.#closing);
@@ -217,7 +217,7 @@ export class Locks {
     return new Set([...this.#requests].flatMap(({ keyInQueue }) => keyInQueue ?? []));
   }
 
-  /** Opens the session, which the request needs anyway. The caller reports an abort. */
+  /** Learns the timing by opening the session, which is needed anyway. The caller reports an abort. */
   async #learnTiming({ signal }: LockOptions): Promise<void> {
     if (this.#closing !== null) return;
     try {
@@ -334,7 +334,7 @@ interface LockRequestDependencies {
   readonly leaderTimeoutMs: number;
   /** Whether this process is the leader, or can reach it. */
   readonly reachesLeader: () => boolean;
-  /** A client knows why it reaches no leader. Default: a general NoLeaderError. */
+  /** Returns the error for a missing leader, whose cause a client knows. Default: a general NoLeaderError. */
   readonly noLeaderError?: () => Error;
   /**
    * Whether this process is the leader and no other can be elected without its vote. Such a leader never
@@ -353,10 +353,10 @@ class LockRequest {
   readonly #dependencies: LockRequestDependencies;
   readonly #request: Request;
   readonly #timers: TimersOfChart<TimerName>;
-  /** Events are queued, because an effect may raise another event during a step. */
+  /** The events that wait for their step, because an effect may raise another event during a step. */
   readonly #events: (LockRequestEvent | Timeout)[] = [];
   #isStepping = true;
-  /** Null until the request is sent. */
+  /** The request's key in the store. Null until the request is sent. */
   #key: ByteString | null = null;
   /** When the turn of `#key` was reported, which may happen before its write is confirmed. */
   #turnMs: number | null = null;
@@ -412,7 +412,7 @@ class LockRequest {
     return role === state || role.startsWith(`${state}.`);
   }
 
-  /** Call when this process has lost or found a leader. */
+  /** Tells the chart whether a leader is reachable. Call it when this process has lost or found one. */
   checkLeader(): void {
     this.#send({ type: this.#dependencies.reachesLeader() ? 'LeaderFound' : 'LeaderLost' });
   }
@@ -428,7 +428,7 @@ class LockRequest {
     this.#run?.abort(reason);
   }
 
-  /** Call when the server has stopped. The lock can no longer be renewed, so it is lost at once. */
+  /** Ends the request when the server has stopped. The lock cannot be renewed, so it is lost at once. */
   stop(reason: RaftError, refusal: RaftError): void {
     this.#stopWaiting();
     this.withdraw(refusal);
@@ -518,13 +518,13 @@ class LockRequest {
     };
   }
 
-  /** Also called after each renewal, because no job begins while the last one is too old. */
+  /** Reports the turn to the chart. Also called after each renewal, because no job begins on a stale one. */
   #checkTurn(): void {
     if (this.#turnMs === null || renewalIsStale(this.#request, this.#turnMs)) return;
     this.#send({ type: 'TurnReached', atMs: this.#dependencies.clock.nowMs() });
   }
 
-  /** Forgets the turn too: a request that joins the queue again must not use that of its expired key. */
+  /** Stops renewing and forgets the turn: a request that rejoins must not use that of its expired key. */
   #stopWaiting(): void {
     this.#nextRenewal?.cancel();
     this.#cancelTurn();
@@ -546,7 +546,7 @@ class LockRequest {
     );
   }
 
-  /** A renewal does not usually wait for earlier ones, because their responses may be lost. */
+  /** Schedules the next renewal. It does not usually wait for earlier ones, whose responses may be lost. */
   #scheduleRenewal(key: ByteString, delayMs?: number): void {
     const { clock } = this.#dependencies;
     const intervalMs = this.#options.ttlMs / RENEWALS_PER_TTL;

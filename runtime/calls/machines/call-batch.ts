@@ -9,7 +9,7 @@ import { bytesOfText, keyOfText, textOfBytes } from '../store-keys.ts';
 import type { CommandOutcome } from './outcomes.ts';
 import { OUTCOMES } from './outcomes.ts';
 
-/** No command can have this name, because the full name of a command contains a dot. */
+/** The name under which a batch is sent. No command can have it, because full names contain a dot. */
 export const BATCH_NAME = keyOfText('raftchart/batch');
 
 /**
@@ -20,7 +20,7 @@ export const BATCH_BUDGET_MS = 10;
 
 export interface BatchedCall {
   readonly fullName: string;
-  /** As JSON, which has no line breaks. Empty for undefined. */
+  /** The argument as JSON, which has no line breaks. Empty for undefined. */
   readonly argument: string;
 }
 

@@ -27,7 +27,8 @@ export interface TypedCall extends BatchedCall {
 const CALLS_BETWEEN_PROBES = 4096;
 
 /**
- * With these, a member refuses a batch for its size, or because it knows none. The calls may succeed alone.
+ * The errors with which a member refuses a batch that is too large, or because it does not support batches.
+ * The calls may succeed alone.
  */
 const BATCH_REFUSALS = ['QueueFullError', 'RequestTooLargeError', 'CommandRefusedError'];
 
@@ -38,7 +39,7 @@ export class TypedSender implements CallSender<TypedCall, unknown> {
     send: (calls: readonly TypedCall[], abort?: Abort) => this.#sendBatch(calls, abort),
   };
   readonly #store: MapStore;
-  /** Null once the cluster has accepted a batch. */
+  /** The number of calls until the next probe. Null once the cluster has accepted a batch. */
   #callsUntilProbe: number | null;
 
   constructor(store: MapStore, kind: 'command' | 'query') {

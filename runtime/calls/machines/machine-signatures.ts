@@ -31,7 +31,7 @@ export interface SchemaIssue {
 /** A map of a machine's state, as a query sees it. It is sorted by the UTF-8 bytes of its keys. */
 export interface ReadonlyStateMap<Value> extends Iterable<[string, Value]> {
   readonly size: number;
-  /** Changing the value in place refuses the call. `set` a changed copy. */
+  /** Returns the key's value. Changing it in place refuses the call, so `set` a changed copy. */
   get(key: string): Value | undefined;
   has(key: string): boolean;
   /** All entries, or one page of them. The server does nothing else meanwhile, so page a large map. */
@@ -42,7 +42,7 @@ export interface ReadonlyStateMap<Value> extends Iterable<[string, Value]> {
 
 /** A map of a machine's state, as a command sees it. A key has 1 to 1,024 bytes of UTF-8. */
 export interface StateMap<Value> extends ReadonlyStateMap<Value> {
-  /** Changing the value in place afterwards refuses the call, unless it is set again. */
+  /** Stores the value. Changing it in place afterwards refuses the call, unless it is set again. */
   set(key: string, value: Value): void;
   /** Returns true if the key existed. */
   delete(key: string): boolean;
@@ -60,7 +60,7 @@ export type Schemas = Readonly<Record<string, StandardSchema>>;
 
 type TypesIn<Schema> = Schema extends StandardSchema ? NonNullable<Schema['~standard']['types']> : never;
 
-/** Unlike `keyof` in a mapped type, this does not make the compiler infer `All` from the mapped object. */
+/** The keys of `All`. With `keyof` in a mapped type, the compiler would infer `All` from the object. */
 export type NamesIn<All> = Extract<keyof All, string>;
 
 /** Commands or queries by name. Each declares the type of its own argument. */
@@ -122,7 +122,10 @@ export type RemoteCalls<Direct> = {
     : never;
 };
 
-/** With an optional parameter instead of the overload, `ids.map(commands.finish)` would not compile. */
+/**
+ * A command or query as its caller sees it. It has two overloads, because with an optional parameter
+ * `ids.map(commands.finish)` would not compile.
+ */
 export interface RemoteCall<Arguments extends unknown[], Result> {
   (argument: Arguments[0], options: CallOptions | undefined): Promise<Result>;
   (...argument: Arguments): Promise<Result>;

@@ -7,10 +7,10 @@ import type { KvResult } from '../../store/results.ts';
 import { bytesOfText, keyOfText } from '../store-keys.ts';
 import { decodePlain } from './plain-json.ts';
 
-/** No query can have this name, because the full name of a query contains a dot. */
+/** The query for the names of a machine's maps. It cannot clash, because full names contain a dot. */
 export const MAPS_QUERY = keyOfText('raftchart/maps');
 
-/** Resolves with undefined in an outage, and if the member runs the previous release. */
+/** Asks for a machine's map names. Undefined in an outage, or if the member runs the previous release. */
 export async function askForMaps(
   store: { read(query: CallRequest): Promise<KvResult> },
   machine: string,
@@ -19,7 +19,7 @@ export async function askForMaps(
   return response?.kind === 'call' ? (decodePlain(response.value) as string[]) : undefined;
 }
 
-/** Throws InvalidOptionsError, unless `known` is undefined. */
+/** Throws InvalidOptionsError if the machine's maps are known, and `name` is not among them. */
 export function checkMapName(machine: string, name: string, known: readonly string[] | undefined): void {
   if (known === undefined || known.includes(name)) return;
   const advice =

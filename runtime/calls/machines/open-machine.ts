@@ -68,8 +68,8 @@ export function openMachine<Definition extends MachineDefinition>(
 }
 
 /**
- * A client or thread that has only the machine's name asks a member for its maps. It does so before a watch,
- * and after a read that has found nothing.
+ * Builds the `state` of an opened machine. A client or thread that has only the machine's name asks a member
+ * for its maps: before a watch, and after a read that has found nothing.
  */
 function stateOf(store: MapStore, machine: string, declared: readonly string[] | undefined): object {
   let asking: ReturnType<typeof askForMaps> | undefined;
@@ -133,7 +133,7 @@ function byName(create: (name: string) => unknown): object {
   return new Proxy({}, { get });
 }
 
-/** The function is not `async`, which would cost a promise more for each call of a large burst. */
+/** Returns the function for a command or query. It is not `async`, to save a promise per call in a burst. */
 function callerOf(window: CallWindow<TypedCall, unknown>, fullName: string, writes?: PendingWrites) {
   return (argument: unknown, options?: unknown, third?: unknown): Promise<unknown> => {
     try {

@@ -2,7 +2,7 @@
 
 import { type RefusalDetails, UnsupportedVersionError } from '../../base/errors.ts';
 
-/** The outcomes are stored as their index. */
+/** The outcomes of a command. They are stored as their index, so the order must not change. */
 export const OUTCOMES = ['done', 'refused', 'noSpace'] as const;
 export type CommandOutcome = (typeof OUTCOMES)[number];
 

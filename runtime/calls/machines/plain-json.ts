@@ -31,7 +31,7 @@ export type Json<Value> = unknown extends Value
 
 type JsonFields<Value> = { readonly [Key in keyof Value]: Json<Value[Key]> };
 
-/** Undefined is encoded as no bytes. Throws TypeError, whose message calls the value `what`. */
+/** Encodes a value as JSON, and undefined as no bytes. Throws TypeError, which calls the value `what`. */
 export function encodePlain(value: unknown, what: string): Uint8Array {
   return sharedBytesOfText(strictJson(value, what));
 }

@@ -30,9 +30,7 @@ const CHANGE_OVERHEAD_BYTES = 128;
 /** How long the loop of a reader may run before the event loop gets a turn. */
 const SLICE_MS = 5;
 
-/**
- * With `marksListing`, a change of this key follows the entries of the first listing. No real key is empty.
- */
+/** The key of a marker that follows the first listing, with `marksListing`. No real key is empty. */
 export const END_OF_LISTING = keyOfText('');
 
 export const sizeOf = ({ key, value }: Unread | UnreadChange) =>
@@ -43,7 +41,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
   #clock: Clock | undefined;
   /** When the first change of this turn of the event loop was yielded. */
   #sliceStartMs: number | undefined;
-  /** Without it all values are buffered, so the source must be bounded or wait for `room()`. */
+  /** Reads local values. Without it all are buffered, so the source must be bounded or await `room()`. */
   #readValue: ReadValue | undefined;
   readonly #unread = new Map<ByteString, Unread>();
   /**
@@ -203,7 +201,7 @@ export class MapChanges implements RangeReader, AsyncIterable<UnreadChange> {
     else this.#report({ key, value: null, isNew });
   }
 
-  /** A key keeps its position in the queue, so a hot key cannot starve the others. */
+  /** Queues a change for the reader. A key keeps its position, so a hot key cannot starve the others. */
   #report(change: Unread): void {
     const before = this.#unread.get(change.key);
     this.#unreadBytes += sizeOf(change) - (before === undefined ? 0 : sizeOf(before));

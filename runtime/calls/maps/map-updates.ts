@@ -53,8 +53,8 @@ interface Batch {
 }
 
 /**
- * Consecutive updates of a key are batched: each function gets the result of the previous one, and one
- * command writes the final value.
+ * Runs the updates in the queue of a key. Consecutive ones are batched: each function gets the result of the
+ * previous one, and one command writes the final value.
  */
 export class MapUpdates implements Runner<Update> {
   readonly maxCalls = Number.POSITIVE_INFINITY;
@@ -66,7 +66,7 @@ export class MapUpdates implements Runner<Update> {
     this.keyspace = keyspace;
   }
 
-  /** Settles like `SharedMap.update`. */
+  /** Queues an update behind the earlier writes of its key. Settles like `SharedMap.update`. */
   update(key: ByteString, change: MapUpdate<unknown>, abort?: Abort): Promise<unknown> {
     const { queues, prefix } = this.keyspace;
     const calledMs = this.#nowMs;
@@ -107,7 +107,10 @@ export class MapUpdates implements Runner<Update> {
     return this.keyspace.queues.windows.clock.nowMs();
   }
 
-  /** The time in the queue counts too, or each update of a long queue would take its own timeout. */
+  /**
+   * Puts the updates back into the queue, but rejects those that have conflicted for a request timeout. The
+   * time in the queue counts too, or each update of a long queue would take its own timeout.
+   */
   #retryAfterConflict(queue: KeyQueue, updates: readonly Update[]): void {
     const { requestTimeoutMs } = queue.windows;
     const limitMs = this.#nowMs - requestTimeoutMs;
@@ -179,7 +182,7 @@ export class MapUpdates implements Runner<Update> {
     return { bytes: pair?.value, revision: pair?.modRevision ?? 0 };
   }
 
-  /** Resolves with false if the key has changed since it was read. */
+  /** Writes the bytes if they differ. Resolves with false if the key has changed since it was read. */
   async #compareAndSwap(
     key: ByteString,
     found: Found,

@@ -3,7 +3,7 @@
 import type { MachineDefinition } from '../machines/machine-signatures.ts';
 import type { MapStore } from './shared-map.ts';
 
-/** Each call waits for `opened`, and rejects with its error. A watch ends instead. */
+/** Returns a store whose calls wait for `opened`, and reject with its error. A watch ends instead. */
 export function pendingStore(
   opened: () => Promise<MapStore>,
   machines: () => readonly { readonly name: string }[],

@@ -43,16 +43,16 @@ export interface MapStore extends Pick<SharedStore, 'read' | 'change'> {
   follow(range: KeyRange, reader: RangeReader): { close(): void };
 }
 
-/** A stand-in for a store, as in a test, may have no windows. */
+/** The store's windows, or new ones for a stand-in that has none, as in a test. */
 export const windowsOf = ({ windows }: MapStore): CallWindows =>
   windows ?? new CallWindows({ defer: (task) => void Promise.resolve().then(task), nowMs: () => 0 });
 
 type Requests = Pick<SharedStore, 'read' | 'change'>;
 
-/** All maps of a store share one instance, and so its queues. */
+/** The `MapUpdates` of each store. All its maps share that instance, and so its queues. */
 const updatesByStore = new WeakMap<MapStore, MapUpdates>();
 
-/** The reads of all maps of a process wait in one window, and their writes in another. */
+/** Wraps the store, so that the reads of all maps wait in one window, and their writes in another. */
 function throughWindows(store: MapStore): Requests {
   const windows = windowsOf(store);
   const reads = windows.open<KvQuery, KvResult>('map reads', () => ({
@@ -138,10 +138,10 @@ export function openMap<Value>(node: NodeWithStore, name: string, ...extra: neve
 }
 
 /**
- * All methods except `watch` are linearizable, and each change is applied exactly once. A key has 1 to 1,024
- * bytes of UTF-8, and a change is limited to 4 MiB. The methods reject with InvalidOptionsError for an
- * invalid argument, and with the errors of the node's `propose` and `read`, whose `outcome` says whether a
- * retry is safe. Their last argument can have a `signal`.
+ * A replicated map. All methods except `watch` are linearizable, and each change is applied exactly once. A
+ * key has 1 to 1,024 bytes of UTF-8, and a change is limited to 4 MiB. The methods reject with
+ * InvalidOptionsError for an invalid argument, and with the errors of the node's `propose` and `read`, whose
+ * `outcome` says whether a retry is safe. Their last argument can have a `signal`.
  */
 export class SharedMap<Value> {
   readonly name: string;
@@ -185,7 +185,7 @@ export class SharedMap<Value> {
     await this.#write('set', { key: this.#keyOf(key), next: encode(value), condition: 'none' }, options);
   }
 
-  /** Resolves with true if the key existed. */
+  /** Deletes the key, and resolves with true if it existed. */
   async delete(key: string, options?: CallOptions): Promise<boolean> {
     return await this.#write(
       'delete',

@@ -96,7 +96,6 @@ describe('a variable that names no setting', () => {
     ['RAFTCHART_DATADIR', 'Did you mean RAFTCHART_DATA_DIR?'],
     ['RAFTCHART_TRUSTED_CA', 'Did you mean RAFTCHART_TRUSTED_CA_FILE?'],
     ['RAFTCHART_DEFAULT_DATADIR', 'Did you mean RAFTCHART_DEFAULT_DATA_DIR?'],
-    ['RAFTCHART_UNHEARD_OF', 'Correct the name, or unset the variable.'],
     ['ETCD_DATADIR', 'Did you mean ETCD_DATA_DIR?'],
     ['ETCD_PEER_TRUSTED_CA', 'Did you mean ETCD_PEER_TRUSTED_CA_FILE?'],
   ])('%s is rejected, even if there is a default', (variable, words) => {
@@ -106,6 +105,10 @@ describe('a variable that names no setting', () => {
   });
 
   it.each([
+    'RAFTCHART_VERSION',
+    'RAFTCHART_HOME',
+    'RAFTCHART_ROOT',
+    'RAFTCHART_BIN',
     'RAFTCHART_ADMIN_SECRET',
     'RAFTCHART_ENV_NODE_VERSION',
     'RAFTCHART_N1_NAME',

@@ -8,7 +8,7 @@ import {
   nameOfVariable,
   settingNamed,
 } from './setting-names.ts';
-import { DEFAULTS_PREFIX } from './setting-table.ts';
+import { DEFAULTS_PREFIX, ENVIRONMENT_PREFIX } from './setting-table.ts';
 import type { SettingNote, SettingValue } from './setting-value.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -17,63 +17,62 @@ export interface EnvironmentSettings {
   readonly settings: ReadonlyMap<string, SettingValue>;
   /** Warnings about environment variables with the prefix that match no setting. */
   readonly notes: readonly SettingNote[];
-  /** The variables that the warnings are about, except those of Services. */
-  readonly unknown: readonly string[];
+  /** By the name of a protective setting, the error for a variable that resembles it. */
+  readonly misspelt: ReadonlyMap<string, CommandLineError>;
 }
 
-export const ETCD_PREFIX = 'ETCD_';
+/**
+ * The prefix of the environment variables that define the cluster. A misspelt one is an error, because
+ * ignoring it would bootstrap a separate, empty cluster.
+ */
+const CLUSTER_VARIABLE = `${ENVIRONMENT_PREFIX}INITIAL_CLUSTER`;
 
-/** The variables of `raftchart admin`, and those that Docker sets for a linked container. */
-const OF_OTHER_PROGRAMS = /^RAFTCHART_(ADMIN_|(\w+_)?ENV_|\w+_NAME$|(\w+_)?PORT_\d+_)/;
-
-/** The settings without which a server would start all the same, but with other data or for more clients. */
-const PROTECTIVE_SETTING = /^data-dir$|trusted-ca-file|cert-auth|crl-file|cert-allowed/;
+/**
+ * The settings without which a server would start all the same, but with other data or for more callers.
+ * Other unknown variables are no error, because clients and images use the prefixes too, as in ETCD_VERSION.
+ */
+const PROTECTIVE_SETTING = /^data-dir$|secret-file|trusted-ca-file|cert-auth|crl-file|cert-allowed/;
 
 /**
  * Reads the environment variables with this prefix. An empty variable counts as unset. Throws
- * CommandLineError if a RAFTCHART_… variable names no setting, because it may be a misspelt one.
+ * CommandLineError if a variable that configures the cluster is misspelt.
  */
 export function settingsInEnvironment(environment: Environment, prefix: string): EnvironmentSettings {
   const settings = new Map<string, SettingValue>();
   const unknown: string[] = [];
-  const ofServices: string[] = [];
   for (const [variable, text = ''] of Object.entries(environment)) {
     if (!variable.startsWith(prefix) || text === '') continue;
     if (prefix !== DEFAULTS_PREFIX && variable.startsWith(DEFAULTS_PREFIX)) continue;
     const name = settingNamed(nameOfVariable(variable, prefix));
-    if (name !== undefined) settings.set(name, { text, source: variable });
-    else if (describesService(variable)) ofServices.push(variable);
-    else if (prefix === ETCD_PREFIX) unknown.push(variable);
-    else if (!OF_OTHER_PROGRAMS.test(variable)) throw unknownVariable(variable, prefix);
+    if (name === undefined) unknown.push(variable);
+    else settings.set(name, { text, source: variable });
   }
-  return { settings, unknown, notes: notesOn(unknown, ofServices) };
+  return { settings, notes: notesOn(unknown, prefix), misspelt: misspeltAmong(unknown, prefix) };
 }
 
-/**
- * Throws CommandLineError if an unknown ETCD_… variable resembles a protective setting that is not given.
- * Other unknown ones are no error, because clients and images use that prefix too, as in ETCD_VERSION.
- */
-export function throwIfMisspelt(unknown: readonly string[], given: ReadonlyMap<string, SettingValue>): void {
+function misspeltAmong(unknown: readonly string[], prefix: string): EnvironmentSettings['misspelt'] {
+  const errors = new Map<string, CommandLineError>();
   for (const variable of unknown) {
-    const meant = closestSetting(nameOfVariable(variable, ETCD_PREFIX)) ?? '';
-    if (PROTECTIVE_SETTING.test(meant) && !given.has(meant)) throw unknownVariable(variable, ETCD_PREFIX);
+    const meant = closestSetting(nameOfVariable(variable, prefix)) ?? '';
+    if (PROTECTIVE_SETTING.test(meant)) errors.set(meant, misspeltError(variable, prefix));
   }
+  return errors;
 }
 
-function unknownVariable(variable: string, prefix: string): CommandLineError {
-  return new CommandLineError(
-    `Cannot use ${variable}: ${noSuchSetting(variable, prefix)} Correct the name, or unset the variable.`,
+const misspeltError = (variable: string, prefix: string) =>
+  new CommandLineError(
+    `Cannot use ${variable}: no setting has this name. Did you mean ${closestVariable(variable, prefix)}? ` +
+      'Correct the name, or unset the variable.',
   );
-}
 
-function noSuchSetting(variable: string, prefix: string): string {
-  const closest = closestVariable(variable, prefix);
-  return `no setting has this name.${closest === null ? '' : ` Did you mean ${closest}?`}`;
-}
-
-function notesOn(unknown: readonly string[], ofServices: readonly string[]): readonly SettingNote[] {
-  const notes = unknown.map((variable): SettingNote => {
-    return { level: 'warn', text: `${variable} has no effect: ${noSuchSetting(variable, ETCD_PREFIX)}` };
+function notesOn(unknown: readonly string[], prefix: string): readonly SettingNote[] {
+  const ofServices = unknown.filter(describesService);
+  const others = unknown.filter((variable) => !describesService(variable));
+  const notes = others.map((variable): SettingNote => {
+    const closest = closestVariable(variable, prefix);
+    if (closest?.startsWith(CLUSTER_VARIABLE)) throw misspeltError(variable, prefix);
+    const next = closest === null ? '' : ` Did you mean ${closest}?`;
+    return { level: 'warn', text: `${variable} has no effect: no setting has this name.${next}` };
   });
   if (ofServices.length === 0) return notes;
   const text = `${ofServices.join(', ')}: no effect. Kubernetes sets these variables for a Service.`;

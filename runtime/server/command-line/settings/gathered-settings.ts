@@ -5,12 +5,7 @@
 
 import { CommandLineError } from '../command-errors.ts';
 import { hasUnusedDocuments, parseConfigurationFile, readConfiguration } from './configuration-file.ts';
-import {
-  type Environment,
-  ETCD_PREFIX,
-  settingsInEnvironment,
-  throwIfMisspelt,
-} from './environment-settings.ts';
+import { type Environment, settingsInEnvironment } from './environment-settings.ts';
 import { etcdFlagGroupOf, requestsFeature } from './etcd-flags.ts';
 import { closestSetting, isSettingName, nameOfKey, settingNamed } from './setting-names.ts';
 import { DEFAULTS_PREFIX, ENVIRONMENT_PREFIX, type SettingName, settingNames } from './setting-table.ts';
@@ -31,7 +26,7 @@ export type Flags = Readonly<Record<string, string | undefined>>;
 /** Throws CommandLineError if the file is invalid, or if ignoring a setting would be unsafe. */
 export function gatherSettings(flags: Flags, environment: Environment): GatheredSettings {
   const own = settingsInEnvironment(environment, ENVIRONMENT_PREFIX);
-  const etcd = settingsInEnvironment(environment, ETCD_PREFIX);
+  const etcd = settingsInEnvironment(environment, 'ETCD_');
   const defaults = settingsInEnvironment(environment, DEFAULTS_PREFIX);
   const belowFile = [...defaults.settings, ...etcd.settings];
   const aboveFile = [...own.settings, ...settingsInFlags(flags)];
@@ -40,7 +35,9 @@ export function gatherSettings(flags: Flags, environment: Environment): Gathered
   const text = path === undefined ? '' : readConfiguration(path);
   const file = path === undefined ? [] : settingsInFile(path, text);
   // A default does not count, because the misspelt variable was meant to override it.
-  throwIfMisspelt(etcd.unknown, new Map([...etcd.settings, ...file, ...aboveFile]));
+  const explicit = new Map([...etcd.settings, ...file, ...aboveFile]);
+  for (const [name, error] of [own, etcd, defaults].flatMap(({ misspelt }) => [...misspelt]))
+    if (!explicit.has(name)) throw error;
   const given = [...belowFile, ...file, ...aboveFile];
   const chosen = new Map(given);
   const notes = [

@@ -134,6 +134,8 @@ export function abortable<Result>(
     const abort = new Abort(signal);
     const running = run(abort);
     const stopListening = onAbort(signal, (errors) => {
+      // A call that waits in a queue is dropped, and `running` never settles.
+      stopListening();
       abort.abort();
       const outcome = abort.commandCount > 0 ? 'unknown' : 'refused';
       errors[outcome] ??= new AbortError(signal.reason, outcome);

@@ -13,7 +13,7 @@ export interface QueuedCall {
   /** Executes the call. Consecutive calls that have the same runner may share a command. */
   readonly runner: Runner<never>;
   /** The size that counts against the limits of the process while the call waits, if any does. */
-  readonly bytes?: number;
+  readonly bytes?: number | undefined;
   readonly abort: Abort | undefined;
   readonly calledMs: number;
   readonly reject: (error: unknown) => void;
@@ -45,8 +45,11 @@ export class KeyQueue {
     return this.#waiting[0];
   }
 
-  add(call: QueuedCall): void {
-    if (this.#admit(call)) this.#waiting.push(call);
+  /** Returns false if it has rejected the call for the limits of the process. */
+  add(call: QueuedCall): boolean {
+    const isAdmitted = this.#admit(call);
+    if (isAdmitted) this.#waiting.push(call);
+    return isAdmitted;
   }
 
   /** Returns calls that have had no effect to the front of the queue. */
@@ -138,14 +141,14 @@ export class KeyQueues {
     return this.#queues.has(key);
   }
 
-  /** Runs the call after all earlier ones of the key. */
-  enqueue<Call extends QueuedCall>(key: string, call: Call): void {
+  /** Runs the call after all earlier ones of the key. Returns false if it is rejected at once. */
+  enqueue<Call extends QueuedCall>(key: string, call: Call): boolean {
     const known = this.#queues.get(key);
     const queue = known ?? new KeyQueue(this.windows);
     this.#queues.set(key, queue);
-    queue.add(call);
     // The calls that the program makes before it next waits run together.
     if (known === undefined) void Promise.resolve().then(() => this.#runWaiting(key));
+    return queue.add(call);
   }
 
   /**
@@ -189,7 +192,10 @@ export class KeyQueues {
         return holder;
       };
       const claim = { runner: claimRunner, abort, calledMs, reject, grant };
-      for (const key of busy) this.enqueue(key, key === busy[0] ? { ...claim, bytes } : claim);
+      // Only the first claim counts against the limits. If it is refused, no other may keep the command.
+      const [first, ...others] = busy;
+      if (this.enqueue(defined(first), { ...claim, bytes }))
+        for (const key of others) this.enqueue(key, claim);
     });
     const holder = { sentMs: calledMs, response };
     for (const key of idle) ignoreRejection(this.hold(key, holder));

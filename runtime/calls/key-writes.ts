@@ -42,11 +42,14 @@ export function writeInOrder(keyspace: Keyspace, write: Write, abort: Abort | un
   const { queues } = keyspace;
   const key = keyspace.prefix + write.key;
   const calledMs = queues.windows.clock.nowMs();
-  if (!(queues.isBusy(key) || isComparison(write)))
+  const isBusy = queues.isBusy(key);
+  if (!(isBusy || isComparison(write)))
     return queues.hold(key, { sentMs: calledMs, response: send(keyspace, write, abort) });
-  const bytes = sizeOf(write);
+  const size = sizeOf(write);
   // It is rejected, so it needs no place in the order, and must not vanish in a merge.
-  if (queues.windows.isTooLarge(bytes)) return send(keyspace, write, abort);
+  if (queues.windows.isTooLarge(size)) return send(keyspace, write, abort);
+  // The first call of a key waits only for the calls of its own turn, and then counts in its window.
+  const bytes = isBusy ? size : undefined;
   return new Promise((resolve, reject) =>
     queues.enqueue<QueuedWrite>(key, { runner, keyspace, write, bytes, abort, calledMs, resolve, reject }),
   );

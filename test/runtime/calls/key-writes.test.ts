@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { getEventListeners } from 'node:events';
+import { expect, it, vi } from 'vitest';
 import { NoLeaderError } from '../../../runtime/base/errors.ts';
 import { abortable } from '../../../runtime/calls/abort.ts';
 import { CallWindows } from '../../../runtime/calls/call-window.ts';
@@ -47,6 +48,50 @@ it('refuses the writes that have waited through an outage, but sends a retry', a
     true,
     ...others.map(() => 'refused'),
   ]);
+});
+
+/** A keyspace that never responds, and in which one call may wait. */
+const silentKeyspace = (): Keyspace => ({
+  queues: new KeyQueues(new CallWindows(clock, { maxOpenRequests: 1 })),
+  prefix: '',
+  change: () => new Promise(() => {}),
+  read: async () => undefined,
+});
+
+const deletionOf = (key: string) => ({ key: keyOfText(key), next: undefined, condition: 'exists' }) as const;
+
+it('a write that is aborted while it waits leaves no listener on its signal', async () => {
+  const [keyspace, stop] = [silentKeyspace(), new AbortController()];
+  void writeInOrder(keyspace, deletionOf('a'), undefined);
+  const waiting = abortable('delete', { signal: stop.signal }, (abort) =>
+    writeInOrder(keyspace, deletionOf('a'), abort),
+  );
+
+  stop.abort();
+
+  await expect(waiting).rejects.toMatchObject({ name: 'AbortError', outcome: 'refused' });
+  expect(getEventListeners(stop.signal, 'abort')).toEqual([]);
+});
+
+it('a command with several keys that exceeds the limits waits in none of their queues', async () => {
+  const keyspace = silentKeyspace();
+  for (const key of ['a', 'b', 'a']) void writeInOrder(keyspace, deletionOf(key), undefined);
+  const enqueue = vi.spyOn(keyspace.queues, 'enqueue');
+
+  const sent = keyspace.queues.sendInTurn(['a', 'b'], { bytes: 1, abort: undefined }, async () => true);
+
+  await expect(sent).rejects.toMatchObject({ name: 'QueueFullError' });
+  expect(enqueue).not.toHaveReturnedWith(true);
+});
+
+it('the backlog of one key does not refuse a compare-and-set of another', async () => {
+  const keyspace = silentKeyspace();
+  for (const key of ['a', 'a']) void writeInOrder(keyspace, deletionOf(key), undefined);
+  const write = { ...deletionOf('b'), condition: { expected: undefined } };
+
+  const result = writeInOrder({ ...keyspace, change: async () => true }, write, undefined);
+
+  expect(await result).toBe(true);
 });
 
 /** Makes numbered writes of one or more keys, whose commands stay in flight until `respond` ends one. */

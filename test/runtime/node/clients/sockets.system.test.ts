@@ -249,6 +249,21 @@ describe('openNode', () => {
     expect(existsSync(options.dataDir)).toBe(false);
   });
 
+  const peerSecret = 'the secret of the peers';
+
+  it.each([
+    ['clients.tls.secret', { tls: { secret: peerSecret } }],
+    ['clients.secrets', { secrets: ['another', `${peerSecret}\n`] }],
+    ['clients.admin.secrets', { admin: { secrets: [peerSecret] } }],
+  ])('refuses a secret of the peers in %s', async (option, clients) => {
+    const { open, options } = await member(clients);
+
+    const opened = open({ tls: { secret: ['the next secret of the peers', peerSecret] } });
+
+    await expect(opened).rejects.toThrow(`Cannot use ${option}: it has a secret of the peers`);
+    expect(existsSync(options.dataDir)).toBe(false);
+  });
+
   it('leaves nothing open if the client port is in use', async () => {
     const { open, options } = await member();
 

@@ -81,7 +81,7 @@ it('a command with several keys that exceeds the limits waits in none of their q
   const sent = keyspace.queues.sendInTurn(['a', 'b'], { bytes: 1, abort: undefined }, async () => true);
 
   await expect(sent).rejects.toMatchObject({ name: 'QueueFullError' });
-  expect(enqueue).not.toHaveReturnedWith(true);
+  expect(enqueue.mock.calls.map(([key]) => key)).toEqual(['a']);
 });
 
 it('the backlog of one key does not refuse a compare-and-set of another', async () => {

@@ -91,6 +91,15 @@ it('a group does not serve what another group has written to the same object', a
   expect(await countOf(orders)).toBe('5');
 });
 
+it('nodes may share a machine without snapshots, which may have no state', async () => {
+  const echo: StateMachine = { apply: (command) => command, query: (query) => query };
+  await (await open(newDirectory(), echo)).propose(bytesOf('first'));
+
+  const second = await open(newDirectory(), echo);
+
+  expect(textOf(await second.propose(bytesOf('second')))).toBe('second');
+});
+
 it('a node accepts a machine that has had no command', async () => {
   const [dataDir, machine] = [newDirectory(), counter()];
   const first = await open(dataDir, machine);

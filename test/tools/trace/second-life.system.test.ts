@@ -15,8 +15,8 @@ it('a restarted server records the entries on its disk in full', async () => {
   const directory = newDirectory();
   const path = join(directory, 'n1.ndjson');
   const peers = { n1: `127.0.0.1:${await freePortRun(1)}` };
+  const stateMachine = { apply: () => new Uint8Array(0), query: () => new Uint8Array(0) };
   const live = async (command: string) => {
-    const stateMachine = { apply: () => new Uint8Array(0), query: () => new Uint8Array(0) };
     const trace = await openTrace(path);
     const options = { id: 'n1', dataDir: join(directory, 'n1'), clusterToken: 'lives', peers, stateMachine };
     const node = await openNode({ ...options, core: trace.core });

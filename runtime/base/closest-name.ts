@@ -1,7 +1,7 @@
 /** Suggests the name that a user probably meant. */
 
 /** Returns the edit distance: how many letters must be added, removed or changed. */
-function distance(from: string, to: string): number {
+export function distance(from: string, to: string): number {
   let previous = Array.from({ length: to.length + 1 }, (_, column) => column);
   for (let row = 1; row <= from.length; row += 1) {
     const current = [row];

@@ -96,6 +96,10 @@ describe('a variable that names no setting', () => {
     ['RAFTCHART_DATADIR', 'Did you mean RAFTCHART_DATA_DIR?'],
     ['RAFTCHART_TRUSTED_CA', 'Did you mean RAFTCHART_TRUSTED_CA_FILE?'],
     ['RAFTCHART_DEFAULT_DATADIR', 'Did you mean RAFTCHART_DEFAULT_DATA_DIR?'],
+    ['RAFTCHART_DATA_DIRECTORY', 'Did you mean RAFTCHART_DATA_DIR?'],
+    ['RAFTCHART_CONFIGFILE', 'Did you mean RAFTCHART_CONFIG_FILE?'],
+    ['RAFTCHART_CLIENT_TRUSTED_CA_FILE', 'Did you mean RAFTCHART_TRUSTED_CA_FILE?'],
+    ['RAFTCHART_TRUSTD_CA_FILE', 'Did you mean RAFTCHART_TRUSTED_CA_FILE?'],
     ['ETCD_DATADIR', 'Did you mean ETCD_DATA_DIR?'],
     ['ETCD_PEER_TRUSTED_CA', 'Did you mean ETCD_PEER_TRUSTED_CA_FILE?'],
   ])('%s is rejected, even if there is a default', (variable, words) => {
@@ -110,6 +114,11 @@ describe('a variable that names no setting', () => {
     'RAFTCHART_ROOT',
     'RAFTCHART_BIN',
     'RAFTCHART_ADMIN_SECRET',
+    'RAFTCHART_ADMIN_SECRET_FILE',
+    'ETCD_BASE_DIR',
+    'ETCD_PEER_CA_FILE',
+    'ETCD_CLIENT_CRT_FILE',
+    'ETCD_CLIENT_CERT_PATH',
     'RAFTCHART_ENV_NODE_VERSION',
     'RAFTCHART_N1_NAME',
     'RAFTCHART_PORT_2379_TCP_PORT_START',
@@ -124,7 +133,7 @@ describe('a variable that names no setting', () => {
   });
 
   it('is accepted with ETCD_ if the setting that it resembles is given', () => {
-    expect(settingsFrom({}, { ETCD_BASE_DIR: '/opt', ETCD_DATA_DIR: '/data' }).dataDir).toBe('/data');
+    expect(settingsFrom({}, { ETCD_DATA_DIR_PARENT: '/opt', ETCD_DATA_DIR: '/data' }).dataDir).toBe('/data');
   });
 
   it('gives a single warning for all variables by which Kubernetes describes a Service', () => {

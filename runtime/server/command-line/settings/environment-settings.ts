@@ -2,11 +2,12 @@
 
 import { CommandLineError } from '../command-errors.ts';
 import {
-  closestSetting,
   closestVariable,
   describesService,
   nameOfVariable,
+  protectiveSettingLike,
   settingNamed,
+  variableOf,
 } from './setting-names.ts';
 import { DEFAULTS_PREFIX, ENVIRONMENT_PREFIX } from './setting-table.ts';
 import type { SettingNote, SettingValue } from './setting-value.ts';
@@ -28,12 +29,6 @@ export interface EnvironmentSettings {
 const CLUSTER_VARIABLE = `${ENVIRONMENT_PREFIX}INITIAL_CLUSTER`;
 
 /**
- * The settings without which a server would start all the same, but with other data or for more callers.
- * Other unknown variables are no error, because clients and images use the prefixes too, as in ETCD_VERSION.
- */
-const PROTECTIVE_SETTING = /^data-dir$|secret-file|trusted-ca-file|cert-auth|crl-file|cert-allowed/;
-
-/**
  * Reads the environment variables with this prefix. An empty variable counts as unset. Throws
  * CommandLineError if a variable that configures the cluster is misspelt.
  */
@@ -53,16 +48,16 @@ export function settingsInEnvironment(environment: Environment, prefix: string):
 function misspeltAmong(unknown: readonly string[], prefix: string): EnvironmentSettings['misspelt'] {
   const errors = new Map<string, CommandLineError>();
   for (const variable of unknown) {
-    const meant = closestSetting(nameOfVariable(variable, prefix)) ?? '';
-    if (PROTECTIVE_SETTING.test(meant)) errors.set(meant, misspeltError(variable, prefix));
+    const meant = protectiveSettingLike(nameOfVariable(variable, prefix));
+    if (meant !== undefined) errors.set(meant, misspeltError(variable, variableOf(meant, prefix)));
   }
   return errors;
 }
 
-const misspeltError = (variable: string, prefix: string) =>
+const misspeltError = (variable: string, meant: string) =>
   new CommandLineError(
-    `Cannot use ${variable}: no setting has this name. Did you mean ${closestVariable(variable, prefix)}? ` +
-      'Correct the name, or unset the variable.',
+    `Cannot use ${variable}: no setting has this name. Did you mean ${meant}? Correct the name, or unset ` +
+      'the variable.',
   );
 
 function notesOn(unknown: readonly string[], prefix: string): readonly SettingNote[] {
@@ -70,7 +65,7 @@ function notesOn(unknown: readonly string[], prefix: string): readonly SettingNo
   const others = unknown.filter((variable) => !describesService(variable));
   const notes = others.map((variable): SettingNote => {
     const closest = closestVariable(variable, prefix);
-    if (closest?.startsWith(CLUSTER_VARIABLE)) throw misspeltError(variable, prefix);
+    if (closest?.startsWith(CLUSTER_VARIABLE)) throw misspeltError(variable, closest);
     const next = closest === null ? '' : ` Did you mean ${closest}?`;
     return { level: 'warn', text: `${variable} has no effect: no setting has this name.${next}` };
   });

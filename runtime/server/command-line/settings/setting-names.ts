@@ -1,6 +1,6 @@
 /** The names of a setting on the command line, in the environment and in the config file. */
 
-import { closestName } from '../../../base/closest-name.ts';
+import { closestName, distance } from '../../../base/closest-name.ts';
 import { etcdFlagNames, withoutExperimental } from './etcd-flags.ts';
 import { type SettingName, settingNames } from './setting-table.ts';
 
@@ -37,7 +37,31 @@ export function closestSetting(name: string): string | null {
 /** Returns the environment variable that was probably meant; null if none is similar. */
 export function closestVariable(variable: string, prefix: string): string | null {
   const closest = closestSetting(nameOfVariable(variable, prefix));
-  return closest === null ? null : prefix + closest.toUpperCase().replaceAll('-', '_');
+  return closest === null ? null : variableOf(closest, prefix);
+}
+
+/** The inverse of {@link nameOfVariable}. */
+export const variableOf = (name: string, prefix: string) => prefix + name.toUpperCase().replaceAll('-', '_');
+
+/** The settings without which a server would start all the same, but with other data or for more callers. */
+const protectiveSettings = settingNames.filter((name) =>
+  /^(data-dir|config-file)$|secret-file|trusted-ca-file|cert-auth|crl-file|cert-allowed/.test(name),
+);
+
+/** Leaves out what people often get wrong: hyphens, and whether a name begins with "client". */
+const lettersOf = (name: string) => name.replace(/^client-/, '').replaceAll('-', '');
+
+/**
+ * The protective setting that an unknown name stands for: with another ending, or with one wrong letter. A
+ * looser test would refuse the variables of clients and scripts, which use the same prefixes.
+ */
+export function protectiveSettingLike(name: string): SettingName | undefined {
+  const letters = lettersOf(name);
+  return protectiveSettings.find((setting) => {
+    const own = lettersOf(setting);
+    const stem = setting === 'config-file' ? own : own.replace(/file$/, '');
+    return letters.startsWith(stem) || distance(letters, own) <= 1;
+  });
 }
 
 /** Returns the flag name for a key in a section of etcd's config file. */

@@ -132,15 +132,15 @@ describe('an existing file', () => {
   });
 
   it.each([
-    ['is empty', '', undefined],
-    ['has overtaken it', 'xyz', undefined],
-    ['has compacted its revision', 'xyz', 4],
-  ])('stays if a cluster that has lost its data %s', async (_, keys, revision) => {
+    ['is empty', '', undefined, 'nothing shows'],
+    ['has overtaken it', 'xyz', undefined, 'nothing shows'],
+    ['has compacted its revision', 'xyz', 4, 'the server has compacted'],
+  ])('stays if a cluster that has lost its data %s', async (_, keys, revision, why) => {
     await saveAfter('ab');
     const earlier = readFileSync(file);
     rmSync(dataDir, { recursive: true });
 
-    await expect(saveAfter(keys, revision)).rejects.toThrow(/^Cannot replace .*Name another file/);
+    await expect(saveAfter(keys, revision)).rejects.toThrow(`Cannot replace ${file}: ${why}`);
     expect(readFileSync(file)).toEqual(earlier);
   });
 

@@ -174,7 +174,7 @@ describe('snapshot restore', () => {
     expect(said).toContain(
       `--data-dir '${directory}/the server'\\''s data' --initial-cluster default=http://`,
     );
-    expect(readdirSync(dataDir)).toContain('identity.json');
+    expect(readdirSync(dataDir)).toEqual(expect.arrayContaining(['identity.json', 'member']));
   });
 
   it.each([

@@ -60,7 +60,8 @@ export function protectiveSettingLike(name: string): SettingName | undefined {
   return protectiveSettings.find((setting) => {
     const own = lettersOf(setting);
     const stem = setting === 'config-file' ? own : own.replace(/file$/, '');
-    return letters.startsWith(stem) || distance(letters, own) <= 1;
+    // A crt file is no misspelt crl file.
+    return letters.startsWith(stem) || (distance(letters, own) <= 1 && !letters.includes('crt'));
   });
 }
 

@@ -23,7 +23,7 @@ export const TRACE_VERSION = 3;
  * in each release that changes any of them, so that validators do not flag the steps of other releases as
  * illegal.
  */
-export const RULES_VERSION = 5;
+export const RULES_VERSION = 6;
 
 /** In a trace of a whole cluster, every line names its server. */
 export interface NamedServer {

@@ -47,6 +47,7 @@ import { type Library, loadRelease } from './released-source.ts';
  */
 const RELEASED_DIRECTORIES = [
   { clusterVersion: 6, vote: '821e583390ef2f75', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
+  { clusterVersion: 7, vote: 'e8dd195de2a88b4b', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
 ];
 const RELEASED_STORE_SNAPSHOTS = [
   { storeVersion: 1, digest: 'f000f0d596c001f2' },

@@ -22,11 +22,6 @@ export class MachineClaim {
     usages.set(own, this.#usage);
   }
 
-  /** Whether the machine still has its initial state. */
-  get isUnused(): boolean {
-    return this.#usage.holder === null;
-  }
-
   /** Throws InvalidOptionsError if the machine has the state of another node. */
   check(): void {
     const { holder } = this.#usage;

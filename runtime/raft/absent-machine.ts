@@ -10,7 +10,7 @@ import type { SnapshotSink, SnapshotSource, StateMachine } from './state-machine
  * The placeholder's only valid snapshot. Any other snapshot was written by a real state machine and must not
  * be overwritten.
  */
-export const ABSENT_SNAPSHOT = Uint8Array.of(0);
+const SNAPSHOT = Uint8Array.of(0);
 
 /**
  * The placeholder fails on the commands and snapshots of a real state machine. If it ignored them, the next
@@ -23,7 +23,7 @@ function noMachine(what: string): InvalidOptionsError {
 }
 
 function snapshot(): SnapshotSource {
-  let rest: Uint8Array | null = ABSENT_SNAPSHOT;
+  let rest: Uint8Array | null = SNAPSHOT;
   return {
     next() {
       const chunk = rest;
@@ -40,10 +40,10 @@ function restore(): SnapshotSink {
   return {
     write(chunk) {
       byteCount += chunk.byteLength;
-      isForeign ||= chunk.some((byte) => byte !== ABSENT_SNAPSHOT[0]);
+      isForeign ||= chunk.some((byte) => byte !== SNAPSHOT[0]);
     },
     finish() {
-      if (isForeign || byteCount !== ABSENT_SNAPSHOT.byteLength) throw noMachine('restore the snapshot');
+      if (isForeign || byteCount !== SNAPSHOT.byteLength) throw noMachine('restore the snapshot');
     },
     abandon() {},
   };

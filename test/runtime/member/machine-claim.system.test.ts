@@ -1,11 +1,8 @@
 /** A program passes a state machine that does not fit the data: a used one, or one that it adds later. */
 
-import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import { backUp } from '../../../runtime/node/backup/back-up.ts';
-import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import { openHost } from '../../../runtime/node/open/hosts/open-host.ts';
 import { openNode } from '../../../runtime/node/open/open-node.ts';
 import { openSession } from '../../../runtime/raft/sessions/client-session.ts';
@@ -118,55 +115,4 @@ it('a node accepts a used machine whose state a snapshot replaces', async () => 
   await first.close();
 
   expect(await countOf(await open(dataDir, machine))).toBe('7');
-});
-
-async function restoredWithoutMachine() {
-  const [file, dataDir] = [join(newDirectory(), 'backup'), newDirectory()];
-  const node = await open(newDirectory());
-  await openMap(node, 'prices').set('pear', 3);
-  await backUp(node, file);
-  await restoreBackup(file, dataDir);
-  return dataDir;
-}
-
-const MISREAD = /taken without a state machine.* single byte 0/;
-const orZero = (snapshot: string) => Number.parseInt(snapshot, 10) || 0;
-
-it('a restored node refuses an added machine that misreads the snapshot, until it is corrected', async () => {
-  const dataDir = await restoredWithoutMachine();
-
-  await expect(open(dataDir, counter())).rejects.toThrow(MISREAD);
-
-  expect(await countOf(await open(dataDir, counter(orZero)))).toBe('0');
-});
-
-it('a group refuses an added machine that misreads the snapshot, until it is corrected', async () => {
-  const host = await newHost();
-  const before = await host.openGroup('orders');
-  await openMap(before, 'prices').set('pear', 3);
-  await compact(before);
-  await before.close();
-
-  await expect(host.openGroup('orders', { stateMachine: counter() })).rejects.toThrow(MISREAD);
-
-  expect(await countOf(await host.openGroup('orders', { stateMachine: counter(orZero) }))).toBe('0');
-});
-
-it('an added machine is accepted if equal states give it different snapshots', async () => {
-  let nonce = 0;
-  const machine = counter(orZero, (count) => `${count} ${nonce++}`);
-
-  expect(await countOf(await open(await restoredWithoutMachine(), machine))).toBe('0');
-});
-
-it('a machine restores a zero byte that is its own snapshot', async () => {
-  const parse = (snapshot: string) => snapshot.charCodeAt(0) - 5;
-  const format = (count: number) => String.fromCharCode(count + 5);
-  const dataDir = newDirectory();
-  const first = await open(dataDir, counter(parse, format));
-  await first.propose(bytesOf('-5'));
-  await compact(first);
-  await first.close();
-
-  expect(await countOf(await open(dataDir, counter(parse, format)))).toBe('-5');
 });

@@ -14,6 +14,8 @@ const usages = new WeakMap<StateMachine, Usage>();
 /** A node's claim to the state of the application's machine. It begins with a command or a restore. */
 export class MachineClaim {
   readonly #usage: Usage;
+  /** True once the node has stopped. */
+  #hasEnded = false;
 
   constructor(machine: StateMachine) {
     // A new SessionMachine may wrap a used machine.
@@ -32,8 +34,18 @@ export class MachineClaim {
     );
   }
 
-  /** Records that the state is this node's. A restore needs no `check`, because it replaces all of it. */
+  /** Like `check`, before a restore. That replaces all of the state, which harms only a running node. */
+  checkRestore(): void {
+    const { holder } = this.#usage;
+    if (holder !== null && !holder.#hasEnded) this.check();
+  }
+
+  /** Records that the state is this node's. */
   take(): void {
     this.#usage.holder = this;
+  }
+
+  end(): void {
+    this.#hasEnded = true;
   }
 }

@@ -88,6 +88,20 @@ it('a group does not serve what another group has written to the same object', a
   expect(await countOf(orders)).toBe('5');
 });
 
+it('a snapshot is not restored into the machine of a running node', async () => {
+  const [dataDir, machine] = [newDirectory(), counter()];
+  const earlier = await open(dataDir, counter());
+  await earlier.propose(bytesOf('7'));
+  await compact(earlier);
+  await earlier.close();
+  const running = await open(newDirectory(), machine);
+  await running.propose(bytesOf('5'));
+
+  await expect(open(dataDir, machine)).rejects.toThrow(USED);
+
+  expect(await countOf(running)).toBe('5');
+});
+
 it('nodes may share a machine without snapshots, which may have no state', async () => {
   const echo: StateMachine = { apply: (command) => command, query: (query) => query };
   await (await open(newDirectory(), echo)).propose(bytesOf('first'));

@@ -364,14 +364,15 @@ describe('list', () => {
   it('names an actor that migrate cannot convert, and goes on once that is stopped', async () => {
     const cluster = await startCluster();
     await openActors(cluster, older).start('a');
-    const actors = openActors(cluster, newer, { version: 2, migrate: ({ context }) => context.user.name });
+    const faulty: typeof migrate = ({ context }) => Object.assign(context, { amount: 500 }).user.name;
+    const actors = openActors(cluster, newer, { version: 2, migrate: faulty });
     await actors.start('b');
 
     const listed = await all(actors.list());
 
-    expect(listed.map(({ id, error }) => [id, error?.name])).toEqual([
-      ['a', 'ChartChangedError'],
-      ['b', undefined],
+    expect(listed.map(({ id, context, error }) => [id, context.amount, error?.name])).toEqual([
+      ['a', 5, 'ChartChangedError'],
+      ['b', 0, undefined],
     ]);
     await expect(all(actors.list({ state: 'open' }))).rejects.toThrow('Cannot list m/a: migrate has thrown');
     await actors.stop('a');

@@ -38,15 +38,14 @@ describe('the view Health', () => {
   it('counts the writes of clients', async () => {
     const { page, errors } = await cluster.openHealth();
     const writes = page.locator('.writes .big');
-    let isCounted = false;
 
-    const counted = eventually(() => writes.textContent()).not.toBe('0 writes/s');
-    void counted.finally(() => {
-      isCounted = true;
-    });
-    for (let count = 0; !isCounted; count += 1) await putKey(cluster.endpoint, `key-${count}`, 'value');
-    await counted;
+    // One put for each look. A flood would keep the inspector busy with its trace, and delay its polls.
+    const afterPut = async () => {
+      const { kind } = await putKey(cluster.endpoint, 'key', 'value');
+      return `${kind}: ${await writes.textContent()}`;
+    };
 
+    await eventually(afterPut).toMatch(/^ok: [1-9]/);
     expect(errors).toEqual([]);
   });
 

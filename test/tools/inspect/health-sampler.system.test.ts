@@ -60,6 +60,19 @@ it('counts the writes of a second, and tells how old the last entry of a followe
   expect(sample.members.map(({ behindMs }) => behindMs)).toEqual([null, 500]);
 });
 
+it.each([
+  ['gets no response', new Map()],
+  ['gets no metrics', new Map([['n1', { metrics: new Map(), members: [] }]])],
+])('counts the writes across a poll that %s', (_, responses) => {
+  const sampler = new Sampler();
+  sampler.take(poll(10_000, [1000, 0], [puts('OK', 500)]));
+  sampler.take({ ...poll(12_000, [1000, 0], []), responses });
+
+  const sample = sampler.take(poll(14_000, [1100, 0], [puts('OK', 540)]));
+
+  expect(sample.doneWrites).toBe(10);
+});
+
 it('says that a member is down only after three polls without an answer', () => {
   const sampler = new Sampler();
   const silence = { silentMs: 9000, hasAnswered: true, reason: 'no answer within 1.5 s' };

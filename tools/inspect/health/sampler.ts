@@ -39,8 +39,8 @@ export const DOWN_POLLS = 3;
 const REMEMBERED_MS = 10 * 60_000;
 
 export class Sampler {
-  #before = new Map<string, Metrics>();
-  #beforeMs = 0;
+  /** The latest metrics of each member. They outlast missed polls, which a busy machine has in most pairs. */
+  readonly #before = new Map<string, { readonly metrics: Metrics; readonly timeMs: number }>();
   #logEnds: LogEnd[] = [];
   /** The number of consecutive polls that each member has missed. */
   readonly #missed = new Map<string, number>();
@@ -50,14 +50,7 @@ export class Sampler {
   take({ status: polled, responses, isStoreFull, certificates }: Poll): HealthSample {
     const status = { ...polled, leader: leaderIn(polled) };
     const { timeMs, members } = status;
-    const seconds = Math.max(0.001, (timeMs - this.#beforeMs) / 1000);
-    const isFirst = this.#beforeMs === 0;
-    const readings = [...responses].map(([id, { metrics }]) => ({
-      id,
-      before: this.#before.get(id),
-      after: metrics,
-    }));
-    const written = readings.filter(({ before }) => before !== undefined);
+    const written = [...responses].flatMap(([id, response]) => this.#readingsOf(id, response, timeMs) ?? []);
     const count = (isDone: boolean) =>
       written.reduce(
         (sum, reading) =>
@@ -66,40 +59,45 @@ export class Sampler {
             reading,
             'grpc_server_handled_total',
             (labels) => isWrite(labels) && (labels.grpc_code === 'OK') === isDone,
-          ),
+          ) /
+            reading.seconds,
         0,
-      ) / seconds;
+      );
     this.#noteLog(status, responses);
     const sample = {
       timeMs,
       term: status.term,
       leader: status.leader,
-      doneWrites: isFirst ? 0 : count(true),
-      failedWrites: isFirst ? 0 : count(false),
+      doneWrites: count(true),
+      failedWrites: count(false),
       answerMs: estimateP99Ms(
         joinedBuckets(written.map((reading) => bucketsOf(reading, 'grpc_server_handling_seconds', isWrite))),
       ),
-      members: members.map((member) =>
-        this.#memberSample(member, { status, responses, certificates, seconds }),
-      ),
+      members: members.map((member) => this.#memberSample(member, { status, responses, certificates })),
       resources: resourcesOf(members.map(({ id, name }) => [name, responses.get(id)?.metrics ?? new Map()])),
       isStoreFull,
       ...revisionIn(responses),
     };
-    this.#before = new Map([...responses].map(([id, { metrics }]) => [id, metrics]));
-    this.#beforeMs = timeMs;
+    for (const [id, { metrics }] of responses)
+      if (metrics.size > 0) this.#before.set(id, { metrics, timeMs });
     return sample;
+  }
+
+  /** The member's metrics beside its previous ones, and the time between them. Null if either is missing. */
+  #readingsOf(id: string, response: MemberResponse | undefined, timeMs: number) {
+    const before = this.#before.get(id);
+    if (before === undefined || response === undefined) return null;
+    const seconds = Math.max(0.001, (timeMs - before.timeMs) / 1000);
+    return { before: before.metrics, after: response.metrics, seconds };
   }
 
   #memberSample(
     member: MemberStatus,
-    { status, responses, certificates, seconds }: Omit<Poll, 'isStoreFull'> & { readonly seconds: number },
+    { status, responses, certificates }: Omit<Poll, 'isStoreFull'>,
   ): MemberSample {
     const { id, own, silence, isLearner, lag } = member;
     const last = this.#logEnds.at(-1)?.index ?? 0;
-    const after = responses.get(id)?.metrics;
-    const before = this.#before.get(id);
-    const readings = after === undefined || before === undefined ? null : { before, after };
+    const readings = this.#readingsOf(id, responses.get(id), status.timeMs);
     const leaderId = status.members.find((each) => each.name === status.leader)?.id ?? '';
     // A new learner has no client URL until it has caught up, so only the leader knows whether it is up.
     const peers = responses.get(leaderId)?.metrics.get('raftchart_peer_reachable') ?? [];
@@ -117,10 +115,10 @@ export class Sampler {
       learned: isLearner && lag !== null && last > 0 ? 1 - lag / last : null,
       diskMs: readings && estimateP99Ms(bucketsOf(readings, 'etcd_disk_wal_fsync_duration_seconds')),
       networkMs: this.#networkTo(id, {
-        before: this.#before.get(leaderId),
+        before: this.#before.get(leaderId)?.metrics,
         after: responses.get(leaderId)?.metrics,
       }),
-      processor: readings && increase(readings, 'process_cpu_seconds_total') / seconds,
+      processor: readings && increase(readings, 'process_cpu_seconds_total') / readings.seconds,
       isDiskFull: own?.diskIsFull === true,
       certificateEndsMs: certificates.get(member.endpoint ?? '') ?? null,
     };

@@ -338,11 +338,16 @@ function neededColumns({ tokens, sources }: Loops, alias: string, columns: Colum
     [...words.entries()].flatMap(([at, word]) =>
       unquote(word) === name.toUpperCase() && isOwn(at) ? at : [],
     );
-  const isFixed = (at: number) => words[at + 1] === '=' && /^['\d]/.test(words[at + 2] ?? '');
-  const varies = (column: Column) => column.table !== null && !uses(column).some(isFixed);
+  // SQLite passes a constant on through equalities, also from a view and through USING or NATURAL.
+  const joinedBy = wordsOf(tokens.filter((_, at) => tokens[at - 1]?.word === 'USING')).map(unquote);
+  const isEquated = (at: number) =>
+    [words[at + 1], words[words[at - 1] === '.' ? at - 3 : at - 1]].includes('=');
+  const varies = (column: Column) =>
+    column.table !== null && !joinedBy.includes(column.name.toUpperCase()) && !uses(column).some(isEquated);
   const named = columns.filter((column) => uses(column).length > 0);
   const more = columns.find(varies);
-  const needed = named.some(varies) ? named : more === undefined ? columns : [...named, more];
+  const isUnknown = more === undefined || tokens.some(({ word }) => word === 'NATURAL');
+  const needed = isUnknown ? columns : named.some(varies) ? named : [...named, more];
   return needed.map(({ name }) => name);
 }
 

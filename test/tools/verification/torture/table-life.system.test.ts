@@ -19,8 +19,8 @@ const backupOmitsRows: KnownBug = {
   name: 'the backup of a table lacks every second row',
   why: 'The file is valid, so only a comparison with the history shows the loss.',
   path: 'runtime/node/backup/back-up-table.ts',
-  from: 'for await (const rows of scan.pages()) {',
-  to: 'for await (const page of scan.pages()) { const rows = page.filter((_, at) => at % 2 === 0);',
+  from: 'for await (const rows of pages) {',
+  to: 'for await (const page of pages) { const rows = page.filter((_, at) => at % 2 === 0);',
 };
 
 const cases = [

@@ -47,9 +47,10 @@ describe('the search soon finds', () => {
   ])('%s, after an edit of %s', async (id, file, from, to) => {
     const search = await planter.plant(plantedBug({ id, name: id, why: '', path: `spec/${file}`, from, to }));
 
-    const { finding } = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
+    const found = search({ seed: 1, phasesAfterFinding: 0, mayContinue: (phases) => phases < PHASES });
 
-    expect(finding?.violation.id).toBe(id);
+    // If the edit also stalls the cluster, that is the finding, and the broken lemma comes beside it.
+    expect([found.finding?.violation.id, found.brokenRun?.violation.id]).toContain(id);
   });
 
   /** Each violates several properties, and the seed decides which of them a search meets first. */

@@ -139,7 +139,7 @@ const tableBugs: readonly KnownBug[] = [
     id: 'map-writes-overlap',
     name: 'a write to a map is sent while an earlier one of its key is in flight',
     why: 'A leader that hands over refuses the earlier one, which then overwrites the later one.',
-    simulation: { mode: 'tables', check: 'order', firstSeed: 8 },
+    simulation: { mode: 'tables', check: 'order', firstSeed: 10 },
     path: 'runtime/calls/key-writes.ts',
     from: 'return queues.hold(key, { sentMs: calledMs, response: send(keyspace, write, abort) });',
     to: 'return send(keyspace, write, abort);',
@@ -168,9 +168,15 @@ const tableBugs: readonly KnownBug[] = [
     name: 'a job waits only for the writes to its own group',
     why: 'The next holder misses what it has written through other handles of the host.',
     simulation: { mode: 'tables', check: 'job writes', firstSeed: 5 },
-    path: 'runtime/groups/raft-host.ts',
-    from: 'new PendingWrites(this.writes)',
-    to: 'new PendingWrites()',
+    // A job finds these writes both in the list of its host, and by their async context.
+    changes: [
+      {
+        path: 'runtime/groups/raft-host.ts',
+        from: 'new PendingWrites(this.writes)',
+        to: 'new PendingWrites()',
+      },
+      { path: 'runtime/raft/requests/pending-writes.ts', from: 'return jobs.isIdle ?', to: 'return true ?' },
+    ],
   },
 ];
 

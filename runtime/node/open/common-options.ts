@@ -6,8 +6,10 @@ import { definedOptions } from '../../base/passed-options.ts';
 import { kindOf } from '../../base/value-kinds.ts';
 import { validateName } from '../../raft/raft-node-options.ts';
 import type { DataDirectory } from '../data-directory/data-directory.ts';
+import { refuseSharedAuthority } from '../tls/shared-authority.ts';
+import type { TlsOptions } from '../tls/tls-options.ts';
 import { checkPeerPort } from '../transport/accept-peers.ts';
-import { addressOf } from '../transport/endpoint.ts';
+import { addressOf, isThisMachine } from '../transport/endpoint.ts';
 import type { PeerAddress, TcpTransportOptions } from '../transport/tcp-transport-options.ts';
 
 /** See OpenNodeOptions. */
@@ -15,6 +17,7 @@ interface PeerOptions extends Pick<TcpTransportOptions, 'tls' | 'trustNetwork'> 
   readonly id: string;
   readonly peers: Readonly<Record<string, string>>;
   readonly listen?: string | undefined;
+  readonly clients?: { readonly tls?: TlsOptions } | undefined;
 }
 
 /** The options of a TcpTransport that are the same for nodes and hosts. */
@@ -50,12 +53,15 @@ export function listenAddressOf({ id, peers, listen }: PeerOptions): PeerAddress
 export const hasFixedPort = (options: PeerOptions): boolean => listenAddressOf(options).port !== 0;
 
 /**
- * Throws InvalidOptionsError if an address is invalid, or the peer port is unprotected. The transport checks
- * that too, but only after a restore or `forceNewCluster` has changed the directory.
+ * Throws InvalidOptionsError if an address is invalid, or the peer port admits strangers or clients. The
+ * transport refuses strangers too, but only after a restore or `forceNewCluster` has changed the directory.
  */
 export function checkPeers(options: PeerOptions): void {
   peersOf(options);
-  checkPeerPort(listenAddressOf(options), options);
+  const listen = listenAddressOf(options);
+  checkPeerPort(listen, options);
+  if (options.trustNetwork !== true && !isThisMachine(listen.host))
+    refuseSharedAuthority(options.tls, options.clients?.tls);
 }
 
 /** Throws InvalidOptionsError unless `dataDir` is a path. An empty one would be the current directory. */

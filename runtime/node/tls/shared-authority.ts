@@ -1,0 +1,25 @@
+/** Refuses a member whose peer port would admit the certificates of its clients. */
+
+import { invalidArgument } from '../../base/option-checks.ts';
+import { hasSigned } from './certificate-chain.ts';
+import { readTrustedAuthority } from './certificate-files.ts';
+import { hasAuthority, type TlsOptions } from './tls-options.ts';
+
+/**
+ * Throws InvalidOptionsError if the peers' CA is also that of the clients, or has issued it, and no list of
+ * names tells the two apart. Keys are compared, because a CA that is renewed or exported again keeps its key.
+ */
+export function refuseSharedAuthority(peers: TlsOptions | undefined, clients: TlsOptions | undefined): void {
+  if (!hasAuthority(peers) || !hasAuthority(clients)) return;
+  if (peers.allowedCommonNames != null || peers.allowedHosts != null) return;
+  const ofPeers = readTrustedAuthority(peers.trustedCaFile).authorities;
+  const isShared = readTrustedAuthority(clients.trustedCaFile).authorities.some((ofClients) =>
+    ofPeers.some((ca) => ca.publicKey.equals(ofClients.publicKey) || hasSigned(ca, ofClients)),
+  );
+  if (isShared)
+    throw invalidArgument(
+      `Cannot use clients.tls.trustedCaFile (${clients.trustedCaFile}): the peer port trusts its certificates ` +
+        "too, so a client could act as a member. Set tls.allowedCommonNames to the names in the members' " +
+        'certificates, or give the peers a CA of their own. See docs/operations/certificates.md.',
+    );
+}

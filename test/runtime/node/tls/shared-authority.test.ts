@@ -1,0 +1,69 @@
+/** A member whose peer port would admit the certificates of its clients. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { checkPeers } from '../../../../runtime/node/open/common-options.ts';
+import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
+import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { type IssuedCertificate, issueCertificate } from '../../../../runtime/node/tls/certificate.ts';
+import { newDirectory } from '../../../setup/new-directory.ts';
+import { certificateDirectory, inDays, makeAuthority } from './test-certificates.ts';
+
+const root = makeAuthority();
+const namesake = makeAuthority();
+const intermediateOf = (issuer: IssuedCertificate, name: string) =>
+  issueCertificate({ name, hosts: [], notAfter: inDays(1), issuer, isAuthority: true });
+const [first, second] = [intermediateOf(root, 'first'), intermediateOf(root, 'second')];
+
+function filesOf(authority: IssuedCertificate) {
+  const { certFile, keyFile, trustedCaFile } = certificateDirectory(authority);
+  return { certFile, keyFile, trustedCaFile };
+}
+
+const memberWith = (ofPeers: IssuedCertificate, ofClients: IssuedCertificate) => ({
+  id: 'n1',
+  dataDir: join(newDirectory(), 'n1'),
+  clusterToken: 'shop',
+  peers: { n1: '127.0.0.1:1' },
+  listen: '0.0.0.0:1',
+  tls: filesOf(ofPeers),
+  clients: { listen: '127.0.0.1:2', tls: filesOf(ofClients) },
+});
+
+describe.each([
+  ['openNode', openNode],
+  ['openHost', openHost],
+])('%s', (_, open) => {
+  it.each([
+    ['is that of the clients', root, root],
+    ['has issued that of the clients', root, first],
+    ['is the second one in the file of the clients', root, { ...namesake, cert: namesake.cert + root.cert }],
+  ])("refuses to start if the peers' CA %s, before it opens anything", async (_, ofPeers, ofClients) => {
+    const options = memberWith(ofPeers, ofClients);
+
+    await expect(open(options)).rejects.toThrow('Set tls.allowedCommonNames');
+
+    expect(existsSync(options.dataDir)).toBe(false);
+  });
+});
+
+it.each([
+  ['have only their name in common', root, namesake],
+  ['have one root', first, second],
+  ["are the clients' root and its intermediate", first, root],
+])('a member accepts CAs for peers and clients that %s', (_, ofPeers, ofClients) => {
+  expect(() => checkPeers(memberWith(ofPeers, ofClients))).not.toThrow();
+});
+
+it('one CA is accepted with a list of names, on loopback, and on a trusted network', () => {
+  const member = memberWith(root, root);
+
+  for (const change of [
+    { tls: { ...member.tls, allowedCommonNames: ['n1'] } },
+    { tls: { ...member.tls, allowedHosts: ['n1.example'] } },
+    { listen: '127.0.0.1:1' },
+    { trustNetwork: true },
+  ])
+    expect(() => checkPeers({ ...member, ...change })).not.toThrow();
+});

@@ -269,7 +269,7 @@ export class ApiServer {
     if (path === '/upgrade') return serveUpgrade(this.#node, request, response);
     if (path === '/faults') return serveFaults(this.#faults, request, response);
     request.resume();
-    serveTrace(this.#trace && gatedTrace(this.#trace, this.#services, call), request.url ?? '', response);
+    serveTrace(this.#trace && gatedTrace(this.#trace, this.#services, call), request, response);
   }
 
   /**

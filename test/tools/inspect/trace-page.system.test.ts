@@ -1,6 +1,7 @@
 /** The route /trace of a real server. */
 
 import { readFileSync } from 'node:fs';
+import { type IncomingMessage, request } from 'node:http';
 import { describe, expect, it } from 'vitest';
 import type { TraceLine } from '../../../tools/inspect/protocol/inspection.ts';
 import { serve } from '../../runtime/server/api/served.ts';
@@ -56,6 +57,24 @@ describe('/trace', () => {
       expect(lines.join()).toContain('ClientProposal');
       expect(verdictOn(lines).text).toBe('');
     }
+  });
+
+  it.each([
+    ['GET', 'page.example:2379', 403],
+    ['GET', '127.0.0.1.page.example', 403],
+    ['POST', 'n1.example:2379', 200],
+    ['GET', 'localhost:2379', 200],
+    ['GET', '10.0.0.1:2379', 200],
+    ['GET', '[fd00::1]:2379', 200],
+  ])('responds to a %s with the Host header %s with status %d', async (method, host, status) => {
+    const { url } = await watchedNode();
+
+    const response = await new Promise<IncomingMessage>((resolve) =>
+      request(`${url}/trace`, { method, headers: { host } }, resolve).end(),
+    );
+    response.destroy();
+
+    expect(response.statusCode).toBe(status);
   });
 
   it('ends when the server stops', async () => {

@@ -43,8 +43,9 @@ export interface TraceConnection {
 export async function connectToTrace(server: WatchedServer, signal: AbortSignal): Promise<TraceConnection> {
   const { endpoint, client = new ClusterClient(), names = { members: null } } = server;
   // This request goes first because it authenticates, which may exceed the timeout for the member list.
+  // It is a POST, because a server without TLS refuses a GET at its host name.
   const response = await client
-    .request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { signal })
+    .request(endpoint, `/trace?entries=${INITIAL_LOG_ENTRIES}`, { body: {}, signal })
     .catch((cause: unknown) => {
       const isOtherServer = cause instanceof ServerRefusalError && cause.message.startsWith('status ');
       throw isOtherServer

@@ -1,4 +1,7 @@
 /** Admits the web pages whose origins are listed in `--cors`, and sets their CORS headers. */
+import { isIP } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { isThisMachine } from '../../../node/transport/endpoint.ts';
 import type { CallRequest, CallResponse } from './call.ts';
 
 /**
@@ -13,6 +16,16 @@ export function originRefusal(origins: readonly string[], { headers }: CallReque
     `cannot serve a web page of ${origin}: that origin is not allowed. If you trust it, add it to --cors, ` +
     'or to corsOrigins of ApiServer.start.'
   );
+}
+
+/**
+ * Whether a web page may have sent this request, after pointing its own host name at this server. Browsers
+ * omit the Origin header only from a GET to the page's origin, and with TLS they would notice the wrong name.
+ */
+export function mayBeRebound({ method, headers: { host }, socket }: CallRequest): boolean {
+  if (method !== 'GET' || host === undefined || socket instanceof TLSSocket) return false;
+  const name = host.replace(/:\d*$/, '');
+  return !(name.startsWith('[') || isIP(name) !== 0 || isThisMachine(name));
 }
 
 /** Allows the requesting page to read the response if its origin is listed. */

@@ -2,7 +2,8 @@
 
 import { Code } from '@connectrpc/connect';
 import type { StreamSink } from '../../../node/trace/trace-stream.ts';
-import type { CallResponse } from '../http/call.ts';
+import type { CallRequest, CallResponse } from '../http/call.ts';
+import { mayBeRebound } from '../http/cross-origin.ts';
 import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
 
 export interface ServedTrace {
@@ -17,14 +18,18 @@ export interface ServedTrace {
 }
 
 const NOT_WATCHABLE = 'this server cannot be watched. Start it with --watchable.';
+const MAY_BE_REBOUND =
+  'cannot send the trace for a GET at a host name without TLS: a web page could read it by DNS rebinding. ' +
+  'Send a POST, or use the IP address of this server.';
 
 /**
  * Starts the trace stream. `?entries=100` limits how many log entries are sent before the first step.
  * With a limit, they also have at most 4 MiB. Default: the whole log.
  */
-export function serveTrace(trace: ServedTrace | null, url: string, response: CallResponse): void {
+export function serveTrace(trace: ServedTrace | null, request: CallRequest, response: CallResponse): void {
   if (trace === null) return sendJson(response, 403, errorBody(Code.PermissionDenied, NOT_WATCHABLE));
-  const text = new URLSearchParams(url.split('?')[1]).get('entries');
+  if (mayBeRebound(request)) return sendJson(response, 403, errorBody(Code.PermissionDenied, MAY_BE_REBOUND));
+  const text = new URLSearchParams(request.url?.split('?')[1]).get('entries');
   if (text !== null && !/^\d{1,15}$/.test(text)) {
     const words = `"${text}" is not a number of entries.`;
     return sendJson(response, 400, errorBody(Code.InvalidArgument, words));

@@ -104,7 +104,7 @@ export const etcdFlagGroups: readonly EtcdFlagGroup[] = [
   },
   {
     fate: 'refused',
-    reason: 'raftchart does not check the Host header, so it cannot block DNS rebinding',
+    reason: 'raftchart does not check the Host header against a list. It refuses web pages by their origin',
     next: 'Listen where no browser can connect, and remove this setting',
     harmless: ['', '*'],
     flags: ['host-whitelist'],

@@ -25,18 +25,21 @@ it('a random loop is refused if it exceeds the steps, wherever it hides', async 
   }
 });
 
-it.each(['JOIN % USING (same)', 'JOIN % ON a.same = b.same', 'NATURAL JOIN %'])(
-  'a join is counted although a view makes its column constant: %s',
-  async (join) => {
-    const { apply } = await open();
-    apply(...loopTables(100));
-    const inner = '(WITH w AS MATERIALIZED (SELECT same, x AS y FROM plain) SELECT * FROM w) b';
+it.each([
+  'JOIN % USING (same)',
+  'JOIN % ON a.same = b.same',
+  'JOIN % ON a.same = (b.same)',
+  'JOIN % ON b.same IN (1)',
+  'NATURAL JOIN %',
+])('a join is counted although a view makes its column constant: %s', async (join) => {
+  const { apply } = await open();
+  apply(...loopTables(100));
+  const inner = '(WITH w AS MATERIALIZED (SELECT same, x AS y FROM plain) SELECT * FROM w) b';
 
-    const { error } = apply(SPEND, `SELECT sum(a.x) FROM seen a ${join.replace('%', inner)}`, UNDO);
+  const { error } = apply(SPEND, `SELECT sum(a.x) FROM seen a ${join.replace('%', inner)}`, UNDO);
 
-    expect(error).toMatch(TOO_MANY_STEPS);
-  },
-);
+  expect(error).toMatch(TOO_MANY_STEPS);
+});
 
 it('a random loop within the steps has the rows, names and schema of a plain SQLite', async () => {
   const { apply, query } = await open();

@@ -19,10 +19,11 @@ export function originRefusal(origins: readonly string[], { headers }: CallReque
 }
 
 /**
- * Whether a web page may have sent this request, after pointing its own host name at this server. Browsers
- * omit the Origin header only from a GET to the page's origin, and with TLS they would notice the wrong name.
+ * Whether a web page may have sent this request. Browsers omit the Origin header from a GET to the page's own
+ * host name, which DNS rebinding can point at this server. With TLS they would notice the wrong name.
  */
-export function mayBeRebound({ method, headers: { host }, socket }: CallRequest): boolean {
+export function mayBeFromPage({ method, headers: { host, origin }, socket }: CallRequest): boolean {
+  if (origin !== undefined) return true;
   if (method !== 'GET' || host === undefined || socket instanceof TLSSocket) return false;
   const name = host.replace(/:\d*$/, '');
   return !(name.startsWith('[') || isIP(name) !== 0 || isThisMachine(name));

@@ -3,7 +3,7 @@
 import { Code } from '@connectrpc/connect';
 import type { StreamSink } from '../../../node/trace/trace-stream.ts';
 import type { CallRequest, CallResponse } from '../http/call.ts';
-import { mayBeRebound } from '../http/cross-origin.ts';
+import { mayBeFromPage } from '../http/cross-origin.ts';
 import { errorBody, sendJson } from '../http/gateway/json-gateway.ts';
 
 export interface ServedTrace {
@@ -18,9 +18,9 @@ export interface ServedTrace {
 }
 
 const NOT_WATCHABLE = 'this server cannot be watched. Start it with --watchable.';
-const MAY_BE_REBOUND =
-  'cannot send the trace for a GET at a host name without TLS: a web page could read it by DNS rebinding. ' +
-  'Send a POST, or use the IP address of this server.';
+const FROM_PAGE =
+  'cannot send the trace: the request may come from a web page, because it has an Origin header, or is a ' +
+  'GET at a host name without TLS. Send a POST without that header, or use the IP address of this server.';
 
 /**
  * Starts the trace stream. `?entries=100` limits how many log entries are sent before the first step.
@@ -28,7 +28,7 @@ const MAY_BE_REBOUND =
  */
 export function serveTrace(trace: ServedTrace | null, request: CallRequest, response: CallResponse): void {
   if (trace === null) return sendJson(response, 403, errorBody(Code.PermissionDenied, NOT_WATCHABLE));
-  if (mayBeRebound(request)) return sendJson(response, 403, errorBody(Code.PermissionDenied, MAY_BE_REBOUND));
+  if (mayBeFromPage(request)) return sendJson(response, 403, errorBody(Code.PermissionDenied, FROM_PAGE));
   const text = new URLSearchParams(request.url?.split('?')[1]).get('entries');
   if (text !== null && !/^\d{1,15}$/.test(text)) {
     const words = `"${text}" is not a number of entries.`;

@@ -35,6 +35,14 @@ it.each(['/faults', '/trace'])('no origin may read %s, which etcd does not have'
   expect((await allowedOrigin(url + path, { method: 'OPTIONS' }))[1]).toBeNull();
 });
 
+it('with *, a page that has taken the name of the server still gets no trace', async () => {
+  const { url } = await serve({ corsOrigins: ['*'], trace: { watch: (sink) => void sink.end() } });
+
+  const response = await fetch(`${url}/trace`, { method: 'POST', headers: { origin: url } });
+
+  expect([response.status, await response.text()]).toEqual([403, expect.stringContaining('Origin header')]);
+});
+
 it.each([
   ['by default', {}],
   ['if other origins are listed', { corsOrigins: ['http://other:1'] }],

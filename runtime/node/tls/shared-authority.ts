@@ -7,11 +7,12 @@ import { hasAuthority, type TlsOptions } from './tls-options.ts';
 
 /**
  * Throws InvalidOptionsError if the peers' CA is also that of the clients, or has issued it, and no list of
- * names tells the two apart. Keys are compared, because a CA that is renewed or exported again keeps its key.
+ * common names tells the two apart. Keys are compared, because a renewed CA may keep its key.
  */
 export function refuseSharedAuthority(peers: TlsOptions | undefined, clients: TlsOptions | undefined): void {
   if (!hasAuthority(peers) || !hasAuthority(clients)) return;
-  if (peers.allowedCommonNames != null || peers.allowedHosts != null) return;
+  // `allowedHosts` is not enough, because one recipe often gives all certificates the same hosts.
+  if (peers.allowedCommonNames != null) return;
   const ofPeers = readTrustedAuthority(peers.trustedCaFile).authorities;
   const isShared = readTrustedAuthority(clients.trustedCaFile).authorities.some((ofClients) =>
     ofPeers.some((ca) => ca.publicKey.equals(ofClients.publicKey) || hasSigned(ca, ofClients)),

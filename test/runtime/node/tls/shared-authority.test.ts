@@ -56,12 +56,19 @@ it.each([
   expect(() => checkPeers(memberWith(ofPeers, ofClients))).not.toThrow();
 });
 
-it('one CA is accepted with a list of names, on loopback, and on a trusted network', () => {
+it('a list of hosts does not make up for one CA', () => {
+  const member = memberWith(root, root);
+
+  expect(() => checkPeers({ ...member, tls: { ...member.tls, allowedHosts: ['localhost'] } })).toThrow(
+    'Set tls.allowedCommonNames',
+  );
+});
+
+it('one CA is accepted with a list of common names, on loopback, and on a trusted network', () => {
   const member = memberWith(root, root);
 
   for (const change of [
     { tls: { ...member.tls, allowedCommonNames: ['n1'] } },
-    { tls: { ...member.tls, allowedHosts: ['n1.example'] } },
     { listen: '127.0.0.1:1' },
     { trustNetwork: true },
   ])

@@ -12,6 +12,7 @@ import { beginCall, enveloped } from '../../runtime/server/api/raw-grpc.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { TestProcess } from '../../setup/test-process.ts';
 import { byTier } from '../../setup/tier.ts';
+import { whenAvailable } from './eventually.ts';
 import { putForSure } from './gateway-client.ts';
 import { PROGRAM } from './server-process.ts';
 
@@ -33,10 +34,12 @@ async function serverWith(keyCount: number, heapMib: number) {
     `--initial-cluster=n1=http://127.0.0.1:${port + 1}`,
   ]);
   await putForSure(url, 'ready', 'yes');
-  const call = async (method: string, body: object) => {
-    const response = await fetch(`${url}/v3/kv/${method}`, { method: 'POST', body: JSON.stringify(body) });
-    return ((await response.json()) as { header: { revision: string } }).header.revision;
-  };
+  const call = (method: string, body: object) =>
+    whenAvailable(async () => {
+      const response = await fetch(`${url}/v3/kv/${method}`, { method: 'POST', body: JSON.stringify(body) });
+      if (!response.ok) throw new Error(await response.text());
+      return ((await response.json()) as { header: { revision: string } }).header.revision;
+    });
   const put = (at: number) => ({
     request_put: { key: base64(`/services/${at}`), value: base64('10.0.0.1') },
   });

@@ -170,7 +170,7 @@ function credentialsOf(
   trustNetwork: boolean,
 ): DialCredentials | null {
   if (tls === null) return null;
-  if (hasSecret(tls)) return new TlsCredentials(tls, () => {}, trustNetwork);
+  if (hasSecret(tls)) return new TlsCredentials(tls, () => {}, { trustNetwork });
   const { certFile, keyFile, trustedCaFile, minVersion, maxVersion, ciphers, ...others } = tls as Partial<
     TlsFiles & SelfSignedTls
   >;

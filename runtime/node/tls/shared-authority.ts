@@ -19,8 +19,9 @@ export function refuseSharedAuthority(peers: TlsOptions | undefined, clients: Tl
   );
   if (isShared)
     throw invalidArgument(
-      `Cannot use clients.tls.trustedCaFile (${clients.trustedCaFile}): the peer port trusts its certificates ` +
-        "too, so a client could act as a member. Set tls.allowedCommonNames to the names in the members' " +
+      `Cannot use ${peers.trustedCaFile} for peers and ${clients.trustedCaFile} for clients: the certificates of ` +
+        'clients would be valid for the peer port too, so a client could act as a member. ' +
+        "Set tls.allowedCommonNames to the names in the members' " +
         'certificates, or give the peers a CA of their own. See docs/operations/certificates.md.',
     );
 }

@@ -80,7 +80,7 @@ function credentialsOf({ clientTls, peerTls, trustsPeerNetwork }: ServeSettings)
   // themselves.
   const ignore = () => {};
   if (clientTls !== null) new TlsCredentials(clientTls, ignore);
-  return peerTls === null ? null : new TlsCredentials(peerTls, ignore, trustsPeerNetwork);
+  return peerTls === null ? null : new TlsCredentials(peerTls, ignore, { trustNetwork: trustsPeerNetwork });
 }
 
 async function close(server: OpenServer, settings: ServeSettings, log: Logger): Promise<void> {

@@ -1,12 +1,14 @@
 /** A member whose peer port would admit the certificates of its clients. */
 
-import { existsSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { connect } from 'node:tls';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkPeers } from '../../../../runtime/node/open/common-options.ts';
 import { openHost } from '../../../../runtime/node/open/hosts/open-host.ts';
 import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { type IssuedCertificate, issueCertificate } from '../../../../runtime/node/tls/certificate.ts';
+import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { certificateDirectory, inDays, makeAuthority } from './test-certificates.ts';
 
@@ -47,6 +49,29 @@ describe.each([
     expect(existsSync(options.dataDir)).toBe(false);
   });
 });
+
+it.each(['peers', 'clients'])(
+  'a running member keeps its CAs for %s if the other CA is added',
+  async (side) => {
+    const port = await freePortRun(2);
+    const member = memberWith(root, namesake);
+    const clients = { ...member.clients, listen: `127.0.0.1:${port + 1}` };
+    const problems: string[] = [];
+    const onProblem = ({ detail }: { readonly detail: string }) => void problems.push(detail);
+    const node = await openNode({ ...member, listen: `0.0.0.0:${port}`, clients, onProblem });
+    onTestFinished(() => node.stop());
+
+    if (side === 'peers') appendFileSync(member.tls.trustedCaFile, namesake.cert);
+    else appendFileSync(clients.tls.trustedCaFile, root.cert);
+    const socket = connect({ host: '127.0.0.1', port: side === 'peers' ? port : port + 1 }).on(
+      'error',
+      () => {},
+    );
+    await new Promise((resolve) => socket.on('close', resolve));
+
+    expect(problems.join()).toMatch(/a client could act as a member.*previous certificate stays in use/);
+  },
+);
 
 it.each([
   ['have only their name in common', root, namesake],

@@ -325,24 +325,27 @@ const inScope = (query: string, { withs }: Scope) =>
  * The columns that a step names: those that its query names anyway. One more is needed if all of them
  * may be constant, because SQLite would test such a step outside the loop.
  */
-function neededColumns({ tokens, sources, where }: Loops, alias: string, columns: Column[]): string[] {
+function neededColumns({ tokens, sources }: Loops, alias: string, columns: Column[]): string[] {
   // The name and alias of a table are no columns, and a subquery has its own.
   const heads = sources.flatMap((source) =>
     headOf(source).filter(({ word }, at) => at === 0 || word !== '('),
   );
+  const words = wordsOf(tokens.filter((token) => !heads.includes(token))).filter((word) => word !== '(');
   const table = unquote(alias.toUpperCase());
-  const namedIn = (part: Token[]) => {
-    const words = wordsOf(part.filter((token) => !heads.includes(token)));
-    const isOwn = (at: number) =>
-      words[at + 1] !== '.' && (words[at - 1] !== '.' || unquote(words[at - 2] ?? '') === table);
-    return columns.filter(({ name }) =>
-      words.some((word, at) => unquote(word) === name.toUpperCase() && isOwn(at)),
+  const isOwn = (at: number) =>
+    words[at + 1] !== '.' && (words[at - 1] !== '.' || unquote(words[at - 2] ?? '') === table);
+  const uses = ({ name }: Column) =>
+    [...words.entries()].flatMap(([at, word]) =>
+      unquote(word) === name.toUpperCase() && isOwn(at) ? at : [],
     );
-  };
-  const named = namedIn(tokens);
-  // SQLite passes a constant on through many kinds of conditions, also from a view.
-  const inConditions = namedIn([...sources.flat(), ...where]);
-  const varies = (column: Column) => column.table !== null && !inConditions.includes(column);
+  // SQLite passes a constant on through equalities, also from a view and through USING or NATURAL. Its
+  // parser drops parentheses, and turns an IN with one value into an equality.
+  const joinedBy = wordsOf(tokens.filter((_, at) => tokens[at - 1]?.word === 'USING')).map(unquote);
+  const isEquated = (at: number) =>
+    words[at + 1] === 'IN' || [words[at + 1], words[words[at - 1] === '.' ? at - 3 : at - 1]].includes('=');
+  const varies = (column: Column) =>
+    column.table !== null && !joinedBy.includes(column.name.toUpperCase()) && !uses(column).some(isEquated);
+  const named = columns.filter((column) => uses(column).length > 0);
   const more = columns.find(varies);
   const isUnknown = more === undefined || tokens.some(({ word }) => word === 'NATURAL');
   const needed = isUnknown ? columns : named.some(varies) ? named : [...named, more];

@@ -5,20 +5,19 @@ import { InvalidOptionsError } from '../../base/errors.ts';
 import { definedOptions } from '../../base/passed-options.ts';
 import { kindOf } from '../../base/value-kinds.ts';
 import { validateName } from '../../raft/raft-node-options.ts';
-import { ClientListener, type ClientPortOptions } from '../client-port/open-client-port.ts';
 import type { DataDirectory } from '../data-directory/data-directory.ts';
 import { refuseSharedAuthority } from '../tls/shared-authority.ts';
+import type { TlsOptions } from '../tls/tls-options.ts';
 import { checkPeerPort } from '../transport/accept-peers.ts';
 import { addressOf, isThisMachine } from '../transport/endpoint.ts';
 import type { PeerAddress, TcpTransportOptions } from '../transport/tcp-transport-options.ts';
-import type { TransportProblem } from '../transport/transport-problem.ts';
 
 /** See OpenNodeOptions. */
 interface PeerOptions extends Pick<TcpTransportOptions, 'tls' | 'trustNetwork'> {
   readonly id: string;
   readonly peers: Readonly<Record<string, string>>;
   readonly listen?: string | undefined;
-  readonly clients?: ClientPortOptions | undefined;
+  readonly clients?: { readonly tls?: TlsOptions } | undefined;
 }
 
 /** The options of a TcpTransport that are the same for nodes and hosts. */
@@ -26,7 +25,7 @@ export function transportOptionsOf(options: PeerOptions, directory: DataDirector
   const { clock, random, network, limits } = directory.environment;
   return {
     ...definedOptions(options, ['tls', 'trustNetwork']),
-    checkFiles: () => checkAuthorities(options),
+    checkAuthority: () => checkAuthority(options),
     nodeId: options.id as NodeId,
     clusterVersion: directory.clusterVersion,
     admission: directory.history.admission,
@@ -61,27 +60,13 @@ export const hasFixedPort = (options: PeerOptions): boolean => listenAddressOf(o
 export function checkPeers(options: PeerOptions): void {
   peersOf(options);
   checkPeerPort(listenAddressOf(options), options);
-  checkAuthorities(options);
+  checkAuthority(options);
 }
 
 /** A peer port that may admit strangers may admit clients, too. */
-function checkAuthorities(options: PeerOptions): void {
+function checkAuthority(options: PeerOptions): void {
   if (options.trustNetwork === true || isThisMachine(listenAddressOf(options).host)) return;
   refuseSharedAuthority(options.tls, options.clients?.tls);
-}
-
-/** The listener for the option `clients`; null without that option. Throws InvalidOptionsError. */
-export function clientListenerOf(
-  options: PeerOptions,
-  onProblem: (problem: TransportProblem) => void,
-): ClientListener | null {
-  const { clients, tls, trustNetwork } = options;
-  if (clients == null) return null;
-  return new ClientListener(clients, onProblem, {
-    tls,
-    trustNetwork,
-    checkFiles: () => checkAuthorities(options),
-  });
 }
 
 /** Throws InvalidOptionsError unless `dataDir` is a path. An empty one would be the current directory. */

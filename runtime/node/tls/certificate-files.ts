@@ -111,11 +111,13 @@ function readRevoked(path: string): readonly RevocationList[] {
 /**
  * Calls `load` now, and throws what it throws. The returned function calls it again if a file has changed. If
  * that fails, it calls `onProblem` once for that change, and keeps returning the previous result.
+ * `approve` refuses a change by throwing. It may depend on other files, so it is asked again at each call.
  */
 export function reloading<Loaded>(
   { certFile, keyFile, trustedCaFile, crlFile }: Partial<TlsFiles>,
   load: () => Loaded,
   onProblem: (message: string) => void,
+  approve?: (next: Loaded, inUse: Loaded) => void,
 ): () => Loaded {
   const paths = [certFile, keyFile, trustedCaFile, crlFile].filter((path) => path !== undefined);
   const others = crlFile === undefined ? '' : ', and so does the previous revocation list';
@@ -127,12 +129,15 @@ export function reloading<Loaded>(
     const previous = versions;
     versions = paths.map(versionOf);
     if (versions.join() === previous.join()) return current;
+    let isValid = false;
     try {
       const loaded = load();
       // Parsers skip a last block that has no end, which would drop a CA.
       const changed = paths.filter((_, at) => versions[at] !== loadedVersions[at]);
       const cut = changed.find((path) => OPEN_BLOCK.test(textOf(readFileSync(path))));
       if (cut !== undefined) throw new Error(`The last PEM block of ${cut} has no end. Copy the file again.`);
+      isValid = true;
+      approve?.(loaded, current);
       [current, loadedVersions, reportedVersions] = [loaded, versions, versions];
     } catch (thrown) {
       const { cause } = Object(thrown);
@@ -142,7 +147,7 @@ export function reloading<Loaded>(
         onProblem(`${messageOf(thrown)} Until then the previous certificate stays in use${others}.`);
       }
       // The same files may work later, so the next connection tries again.
-      if (lacksResources || codeOf(cause) === NOT_YET_VALID) versions = previous;
+      if (isValid || lacksResources || codeOf(cause) === NOT_YET_VALID) versions = previous;
     }
     return current;
   };

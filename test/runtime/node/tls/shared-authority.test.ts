@@ -1,6 +1,7 @@
 /** A member whose peer port would admit the certificates of its clients. */
 
-import { appendFileSync, existsSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -10,7 +11,7 @@ import { openNode } from '../../../../runtime/node/open/open-node.ts';
 import { type IssuedCertificate, issueCertificate } from '../../../../runtime/node/tls/certificate.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
-import { certificateDirectory, inDays, makeAuthority } from './test-certificates.ts';
+import { certificateDirectory, certificateFrom, inDays, makeAuthority } from './test-certificates.ts';
 
 const root = makeAuthority();
 const namesake = makeAuthority();
@@ -50,9 +51,10 @@ describe.each([
   });
 });
 
-it.each(['peers', 'clients'])(
-  'a running member keeps its CAs for %s if the other CA is added',
-  async (side) => {
+describe('a running member', () => {
+  const newCa = makeAuthority('new');
+
+  async function running() {
     const port = await freePortRun(2);
     const member = memberWith(root, namesake);
     const clients = { ...member.clients, listen: `127.0.0.1:${port + 1}` };
@@ -60,18 +62,53 @@ it.each(['peers', 'clients'])(
     const onProblem = ({ detail }: { readonly detail: string }) => void problems.push(detail);
     const node = await openNode({ ...member, listen: `0.0.0.0:${port}`, clients, onProblem });
     onTestFinished(() => node.stop());
+    const renew = () => {
+      const { cert, key } = certificateFrom(root, 'renewed');
+      writeFileSync(member.tls.certFile, cert);
+      writeFileSync(member.tls.keyFile, key);
+    };
+    /** The common name of the certificate on the peer port. */
+    const servedName = async () => {
+      const socket = connect({ host: '127.0.0.1', port, ca: root.cert }).on('error', () => {});
+      await once(socket, 'secureConnect');
+      const name = socket.getPeerCertificate().subject.CN;
+      socket.destroy();
+      return name;
+    };
+    const [peerCaFile, clientCaFile] = [member.tls.trustedCaFile, clients.tls.trustedCaFile];
+    return { peerCaFile, clientCaFile, problems, renew, servedName };
+  }
 
-    if (side === 'peers') appendFileSync(member.tls.trustedCaFile, namesake.cert);
-    else appendFileSync(clients.tls.trustedCaFile, root.cert);
-    const socket = connect({ host: '127.0.0.1', port: side === 'peers' ? port : port + 1 }).on(
-      'error',
-      () => {},
-    );
-    await new Promise((resolve) => socket.on('close', resolve));
+  it("keeps its files while the peers' CA file has the CA of the clients", async () => {
+    const { peerCaFile, clientCaFile, problems, renew, servedName } = await running();
 
-    expect(problems.join()).toMatch(/a client could act as a member.*previous certificate stays in use/);
-  },
-);
+    appendFileSync(peerCaFile, namesake.cert);
+    renew();
+    const whileShared = await servedName();
+    writeFileSync(clientCaFile, newCa.cert);
+
+    expect([whileShared, await servedName()]).toEqual(['n1', 'renewed']);
+    expect(problems.filter((text) => text.includes('a client could act as a member'))).toHaveLength(1);
+  });
+
+  it("renews its certificate for peers although the clients' CA file is missing", async () => {
+    const { clientCaFile, renew, servedName } = await running();
+
+    rmSync(clientCaFile);
+    renew();
+
+    expect(await servedName()).toBe('renewed');
+  });
+});
+
+it('a standalone node starts with certificates for its clients', async () => {
+  const clients = { listen: '127.0.0.1:0', tls: filesOf(root) };
+
+  const node = await openNode({ dataDir: newDirectory(), clients });
+  onTestFinished(() => node.stop());
+
+  expect(node.isRunning).toBe(true);
+});
 
 it.each([
   ['have only their name in common', root, namesake],

@@ -82,7 +82,8 @@ export class Program<Member> implements Process {
         if (!(cause instanceof RaftError)) return end('unknown', String(cause));
         const isRefused = cause.outcome === 'refused' || cause instanceof InvalidOptionsError;
         const isLimit = limitErrors.some((kind) => cause instanceof kind);
-        const isFault = !isUndisturbed && this.#isDueToFault(cause, excuses);
+        // A call that began in a quiet period may still be open when the next disturbance begins.
+        const isFault = !(isUndisturbed && this.isUndisturbed) && this.#isDueToFault(cause, excuses);
         const isExpected = isFault || this.#isSmallLimit(cause) || (isLimit && fit !== 'within');
         return end(isRefused ? 'refused' : 'unknown', isExpected ? null : `No fault explains ${cause}`);
       };

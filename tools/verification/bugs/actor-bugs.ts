@@ -63,7 +63,7 @@ export const actorBugs: readonly KnownBug[] = [
     id: 'conflicts-ignored',
     name: 'the store commits the step of an actor although another step was first',
     why: 'Of two events that race through different processes, one is acknowledged and lost.',
-    simulation: { mode: 'actors', check: 'outbox', firstSeed: 16 },
+    simulation: { mode: 'actors', check: 'outbox', firstSeed: 20 },
     path: 'runtime/actors/store.ts',
     from: 'if (record?.etag !== expected) return true;',
     to: 'if (expected === undefined && record !== undefined) return true;',

@@ -67,7 +67,7 @@ const tableBugs: readonly KnownBug[] = [
     id: 'serves-before-last-changes',
     name: 'the new part serves before the last changes are copied',
     why: 'Writes that the source shard has acknowledged are lost.',
-    simulation: { mode: 'tables', check: 'I15', firstSeed: 3 },
+    simulation: { mode: 'tables', check: 'I15', firstSeed: 4 },
     path: commands,
     from: '[...last, putState(next)]',
     to: '[putState(next)]',

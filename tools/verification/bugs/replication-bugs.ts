@@ -103,7 +103,7 @@ export const replicationBugs: readonly KnownBug[] = [
     id: 'saved-notice-by-index-only',
     name: 'EntriesSaved confirms any entry with the same index',
     why: 'The saved entry may have been replaced by one that is not durable yet.',
-    simulation: { mode: 'cluster', firstSeed: 86 },
+    simulation: { mode: 'cluster', firstSeed: 88 },
     changes: [
       {
         path: durability,

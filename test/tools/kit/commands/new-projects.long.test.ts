@@ -23,6 +23,6 @@ it('a project made from Raft gets a safety violation from a scenario whose run i
 
   // The search's trace shows another run.
   expect(text).not.toContain('"trace":');
-  expect(text).toMatch(/SAFETY VIOLATION in a scenario.*overlapping-promotion.*also broken/s);
+  expect(text).toMatch(/NOT SHOWN TO BE SAFE.*SAFETY VIOLATION in a scenario.*overlapping-promotion/s);
   expect(code).toBe(1);
 });

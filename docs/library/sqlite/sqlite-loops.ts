@@ -321,6 +321,16 @@ function headOf(source: Token[]): Token[] {
 const inScope = (query: string, { withs }: Scope) =>
   withs.reduceRight((inner, clause) => `${clause} SELECT * FROM (${inner})`, query);
 
+/** Like SQLite's parser, this drops parentheses, and turns an IN with one value into an equality. */
+function parsedWordsOf(tokens: Token[]): string[] {
+  const isOneValue = (list?: Token) =>
+    list?.word === '(' && !list.inner.some(({ word }) => word === ',' || STATEMENT.test(word));
+  return tokens.flatMap(({ word, inner }, at) => {
+    if (word === '(') return parsedWordsOf(inner);
+    return word === 'IN' && isOneValue(tokens[at + 1]) ? '=' : word;
+  });
+}
+
 /**
  * The columns that a step names: those that its query names anyway. One more is needed if all of them
  * may be constant, because SQLite would test such a step outside the loop.
@@ -330,7 +340,7 @@ function neededColumns({ tokens, sources }: Loops, alias: string, columns: Colum
   const heads = sources.flatMap((source) =>
     headOf(source).filter(({ word }, at) => at === 0 || word !== '('),
   );
-  const words = wordsOf(tokens.filter((token) => !heads.includes(token))).filter((word) => word !== '(');
+  const words = parsedWordsOf(tokens.filter((token) => !heads.includes(token)));
   const table = unquote(alias.toUpperCase());
   const isOwn = (at: number) =>
     words[at + 1] !== '.' && (words[at - 1] !== '.' || unquote(words[at - 2] ?? '') === table);
@@ -338,11 +348,10 @@ function neededColumns({ tokens, sources }: Loops, alias: string, columns: Colum
     [...words.entries()].flatMap(([at, word]) =>
       unquote(word) === name.toUpperCase() && isOwn(at) ? at : [],
     );
-  // SQLite passes a constant on through equalities, also from a view and through USING or NATURAL. Its
-  // parser drops parentheses, and turns an IN with one value into an equality.
+  // SQLite passes a constant on through equalities, also from a view and through USING or NATURAL.
   const joinedBy = wordsOf(tokens.filter((_, at) => tokens[at - 1]?.word === 'USING')).map(unquote);
   const isEquated = (at: number) =>
-    words[at + 1] === 'IN' || [words[at + 1], words[words[at - 1] === '.' ? at - 3 : at - 1]].includes('=');
+    [words[at + 1], words[words[at - 1] === '.' ? at - 3 : at - 1]].includes('=');
   const varies = (column: Column) =>
     column.table !== null && !joinedBy.includes(column.name.toUpperCase()) && !uses(column).some(isEquated);
   const named = columns.filter((column) => uses(column).length > 0);

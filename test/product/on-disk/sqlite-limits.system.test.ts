@@ -41,6 +41,23 @@ it.each([
   expect(error).toMatch(TOO_MANY_STEPS);
 });
 
+it.each(["IN ('a', 'b')", "IN (SELECT 'a')", "LIKE 'a%'"])(
+  'a view that joins with the condition %s does not depend on a column that it does not name',
+  async (condition) => {
+    const { apply } = await open();
+    apply(
+      'CREATE TABLE people (id INTEGER PRIMARY KEY, name TEXT, note TEXT)',
+      'CREATE TABLE visits (person INTEGER)',
+      'CREATE VIEW everybody AS SELECT * FROM people',
+      `CREATE VIEW guests AS SELECT e.name FROM everybody e JOIN visits ON person = e.id WHERE e.name ${condition}`,
+    );
+
+    const { error } = apply('ALTER TABLE people DROP COLUMN note', 'SELECT * FROM guests');
+
+    expect(error).toBeUndefined();
+  },
+);
+
 it('a random loop within the steps has the rows, names and schema of a plain SQLite', async () => {
   const { apply, query } = await open();
   const plain = new DatabaseSync(':memory:');

@@ -1,6 +1,6 @@
 /**
  * The file `groups.log`: what this host knows about the groups of all hosts. Each line has the CRC-32 of a
- * record in eight hexadecimal digits, and then the record as JSON. The previous release ignores the file.
+ * record in eight hexadecimal digits, and then the record as JSON.
  */
 
 import { join } from 'node:path';

@@ -139,8 +139,8 @@ type Destination = Pick<PeerQueryOptions, 'environment' | 'address' | 'tls'>;
 
 /**
  * Asks a `raftchart serve` for its cluster id. It tells that only while it awaits a new member at `ownAddress`;
- * otherwise the result is null. The request is a hello, because the previous release understands that too.
- * Rejects with TransportFailedError.
+ * otherwise the result is null. The request is a hello, because a query needs the cluster id. Rejects with
+ * TransportFailedError.
  */
 export async function clusterIdAt(
   ownAddress: string,

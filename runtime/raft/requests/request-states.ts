@@ -257,7 +257,7 @@ export const errorDuringSave = (): RaftError =>
 export const awaitedHostsText = (hosts: readonly string[]) =>
   'A new group gets its first leader once a majority of the hosts has confirmed that its name is free, and ' +
   `${hosts.join(', ') || 'this host'} has not. Start it, and check its disk space. If it is gone for good, call ` +
-  'removeHost, or take it out of peers. If it runs the previous release, open the group there, or upgrade it.';
+  'removeHost, or take it out of peers.';
 
 export const awaitedFoundersText = (founders: readonly string[]) =>
   `This new cluster has no leader yet: it is founded by all its founders, and this server has not met ` +

@@ -13,10 +13,7 @@ export function throwIfEtcdData(dataDir: string, target = 'NEW_DIRECTORY'): void
   throw existsSync(join(dataDir, 'identity.json')) ? mixedDataError(dataDir) : etcdDataError(dataDir, target);
 }
 
-/**
- * Creates the empty file `member` where etcd needs a directory, so that etcd fails instead of starting empty.
- * Call it only once `identity.json` exists: otherwise the previous release takes it for etcd's data.
- */
+/** Creates the empty file `member` where etcd needs a directory, so that etcd does not start empty. */
 export function keepEtcdOut(dataDir: string): void {
   closeSync(openDataFile(join(dataDir, 'member'), constants.O_RDONLY));
 }

@@ -23,7 +23,7 @@ describe.runIf(process.platform === 'linux')('on Linux', () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  it('a server leaves the directory to a silent container of the previous release that has no kernel lock', async () => {
+  it('a server leaves the directory to a silent container of an earlier release that has no kernel lock', async () => {
     const directory = newDirectory();
     const holder = { ...thisProcess(false), pidNamespace: 'that of another container' };
     writeFileSync(join(directory, 'lock-1'), JSON.stringify(holder));

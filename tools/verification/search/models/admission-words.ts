@@ -20,7 +20,7 @@ export function describeOrder(step: string): string {
   const data = argument === 'w' ? ' that has the write' : argument && ` that has the backup ${argument}`;
   const texts: Readonly<Record<string, string>> = {
     new: `starts ${name} with ${disk}, and ${founders ? `the founders ${listed(founders)}` : 'joinExisting'}`,
-    hasty: `starts ${name} with the previous release, and the founders ${listed(founders)}`,
+    hasty: `starts ${name} with an earlier release, and the founders ${listed(founders)}`,
     run: 'lets the servers run without faults',
     gather: `lets ${listed(name)} meet`,
     old: `starts ${listed(argument || name)} with data from before cluster ids`,

@@ -1,7 +1,7 @@
 /** What the node or host around a server knows, and the server's chart cannot find out by itself. */
 
 import type { CampaignBar, LeaseLimits, ServerEvent, ServerState } from '../../generated/vocabulary.ts';
-import { bootServerState, lastLogIndex, membersOf, startDelayMs } from '../../generated/vocabulary.ts';
+import { bootServerState, lastLogIndex, startDelayMs } from '../../generated/vocabulary.ts';
 import type { RaftNodeSettings } from './raft-node-options.ts';
 import type { PendingWrites } from './requests/pending-writes.ts';
 import type { DiskImage } from './storage/storage.ts';
@@ -13,19 +13,12 @@ export interface ServerAdmission {
   onBarred(bar: CampaignBar): void;
 }
 
-export interface StartingServer {
-  readonly leaseLimits: LeaseLimits;
-  /** False if the server has never known a term, and so has promised nothing. */
-  readonly hasRun: boolean;
-  readonly hasPeers: boolean;
-}
-
 /** The durable settings under which a server has last promised leaders not to elect another one. */
 export interface PromiseRecord {
-  /** Null if they are unknown. Throws if the server must not start with its present ones. */
-  read(server: StartingServer): LeaseLimits | null;
+  /** Null if they are unknown. Throws StorageFailedError. */
+  read(): LeaseLimits | null;
   /** Resolves once the present ones are durable. Rejects with StorageFailedError. */
-  write(server: StartingServer): Promise<void>;
+  write(present: LeaseLimits): Promise<void>;
 }
 
 /** A server that a program has constructed itself has none of these. */
@@ -70,9 +63,8 @@ export async function outlastPromises(
   throwIfStopped: () => void,
 ): Promise<void> {
   const { id, leaseLimits, clock, onProblem } = settings;
-  const { configuration, mayHaveGrantedLease: hasRun } = bootServerState({ ...settings, ...image });
-  const server = { leaseLimits, hasRun, hasPeers: membersOf(configuration).length > 1 };
-  const last = hasRun ? record.read(server) : null;
+  const { mayHaveGrantedLease } = bootServerState({ ...settings, ...image });
+  const last = mayHaveGrantedLease ? record.read() : null;
   const delayMs = last === null ? 0 : startDelayMs(last, leaseLimits);
   const detail =
     `${id} starts in ${Math.ceil(delayMs / 1000)} s. Its election timeout or read mode has changed, and it must ` +
@@ -80,5 +72,5 @@ export async function outlastPromises(
   if (delayMs >= REPORTED_DELAY_MS) onProblem({ kind: 'startDelayed', peer: null, detail });
   for (const endMs = clock.nowMs() + delayMs; clock.nowMs() < endMs; throwIfStopped())
     await new Promise<void>((resolve) => clock.startTimer(STOP_CHECK_MS, resolve));
-  await record.write(server);
+  await record.write(leaseLimits);
 }

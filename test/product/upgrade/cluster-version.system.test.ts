@@ -3,24 +3,23 @@
 import { mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import * as next from '../../../runtime/entry-points/node.ts';
-import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import {
-  FIRST_CLUSTER_VERSION as FIRST,
-  LATEST_CLUSTER_VERSION as NEXT,
-} from '../../../runtime/node/cluster/cluster-version.ts';
+import { FIRST_CLUSTER_VERSION as FIRST } from '../../../runtime/node/cluster/cluster-version.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { post } from '../../runtime/server/api/served.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { type Library, type MemberOptions, NAMES, ThreeMembers } from './edited-library.ts';
+import { type Library, libraryWithNextVersion, type MemberOptions, NAMES, NEXT, ThreeMembers } from './edited-library.ts';
 import { loadRelease } from './released-source.ts';
 
 const FOR_A_LONG_TIME = { machineVersionDelayMs: 2 ** 30 };
 
 let earlier: Library;
+let next: Library;
 beforeAll(async () => {
   earlier = (await loadRelease()).library;
+  const edited = await libraryWithNextVersion();
+  next = edited.library;
+  return edited.remove;
 });
 
 const versionsOf = (cluster: ThreeMembers) => NAMES.map((id) => cluster.versionOf(id));
@@ -39,10 +38,12 @@ async function roll(cluster: ThreeMembers, library: Library, options: () => Memb
 }
 
 describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
-  async function founded(library: Library, options: MemberOptions = {}, ids = NAMES) {
+  /** The release has risen to its latest version. */
+  async function foundedByRelease() {
     const cluster = await ThreeMembers.prepare(kind);
-    const [first] = await Promise.all(ids.map((id) => cluster.start(id, library, options)));
-    await Promise.all(ids.map((id) => whenPossible(() => cluster.mapOn(id).set('first', 1))));
+    const [first] = await Promise.all(NAMES.map((id) => cluster.start(id, earlier)));
+    await Promise.all(NAMES.map((id) => whenPossible(() => cluster.mapOn(id).set('first', 1))));
+    await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(FIRST));
     return { cluster, first: first as NonNullable<typeof first> };
   }
 
@@ -73,27 +74,17 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
     await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(NEXT));
   });
 
-  it('a late founder of the next release does not lock out the members of the previous one', async () => {
-    const { cluster } = await founded(earlier, {}, ['n1', 'n2']);
+  it('a founder of the next release does not lock out those of the previous one', async () => {
+    const cluster = await ThreeMembers.prepare(kind);
 
-    await cluster.start('n3', next);
+    await Promise.all(NAMES.map((id) => cluster.start(id, id === 'n3' ? next : earlier)));
 
-    expect(await whenPossible(() => cluster.mapOn('n3').get('first'))).toBe(1);
-    expect(versionsOf(cluster)).toEqual(everywhere(FIRST));
-  });
-
-  it('a cluster of the previous release goes on without a founder that has never run', async () => {
-    const { cluster } = await founded(earlier, {}, ['n1', 'n2']);
-
-    await Promise.all(['n1', 'n2'].map((id) => cluster.start(id, next)));
-
-    await whenPossible(() => cluster.mapOn('n1').set('second', 2));
-    await cluster.start('n3', next);
-    expect(await whenPossible(() => cluster.mapOn('n3').get('second'))).toBe(2);
+    await Promise.all(NAMES.map((id) => whenPossible(() => cluster.mapOn(id).set(id, 1))));
+    await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(FIRST));
   });
 
   it('a restored member does not start at the next version', async () => {
-    const { first } = await founded(earlier);
+    const { first } = await foundedByRelease();
     const file = join(newDirectory(), 'backup');
     await whenPossible(() => earlier.backUp(first, file));
     const restored = await ThreeMembers.prepare(kind);
@@ -106,7 +97,7 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
   });
 
   it('an upgraded cluster can go back until its version has risen', async () => {
-    const { cluster } = await founded(earlier);
+    const { cluster } = await foundedByRelease();
 
     const keys = [...(await roll(cluster, next, () => FOR_A_LONG_TIME)), ...(await roll(cluster, earlier))];
     expect(versionsOf(cluster)).toEqual(everywhere(FIRST));
@@ -133,38 +124,6 @@ describe.each(['openNode', 'openHost'] as const)('with %s', (kind) => {
   });
 });
 
-it('hosts of the previous release go on without a founder, and keep the timeouts of their groups', async () => {
-  const cluster = await ThreeMembers.prepare('openHost');
-  const timers = { electionTimeoutMs: 600 };
-  const run = async (library: Library, group: string) => {
-    const hosts = await Promise.all(['n1', 'n2'].map((id) => cluster.start(id, library)));
-    const [node] = await Promise.all(hosts.map((host) => (host as RaftHost).openGroup(group, { timers })));
-    await whenPossible(() => library.openMap(node as RaftNode, 'stock').set('pears', 1));
-  };
-  for (const group of ['a', 'b']) await run(earlier, group);
-
-  for (const group of ['a', 'b']) await run(next, group);
-
-  await Promise.all(['n1', 'n2'].map((id) => whenPossible(() => cluster.mapOn(id).set('first', 1))));
-  expect(await whenPossible(() => cluster.mapOn('n1').get('first'))).toBe(1);
-});
-
-it('a change of the election timeout is refused until the version has risen', async () => {
-  const cluster = await ThreeMembers.prepare('openNode');
-  const [former, changed] = [600, 500].map((electionTimeoutMs) => ({ timers: { electionTimeoutMs } }));
-  await Promise.all(NAMES.map((id) => cluster.start(id, earlier, former)));
-  await whenPossible(() => cluster.mapOn('n1').set('first', 1));
-  await cluster.start('n1', next, former);
-
-  await expect(cluster.start('n1', next, changed)).rejects.toThrow(
-    /500 ms.*after.*600 ms.*cluster version 7/,
-  );
-
-  await roll(cluster, next, () => ({ ...former }));
-  await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(NEXT));
-  await cluster.start('n1', next, changed);
-});
-
 it('an operator raises the version of a cluster that is on hold', async () => {
   const cluster = await ThreeMembers.prepare('openNode');
   const withStore = (library: Library) => ({ stateMachine: new library.KeyValueMachine() });
@@ -179,6 +138,7 @@ it('an operator raises the version of a cluster that is on hold', async () => {
     await post(`http://${server.address}/upgrade`, { order });
   };
   await Promise.all(NAMES.map((id) => cluster.start(id, earlier, withStore(earlier))));
+  await expect.poll(() => versionsOf(cluster)).toEqual(everywhere(FIRST));
   await order('hold');
 
   await roll(cluster, next, () => withStore(next));

@@ -43,10 +43,10 @@ import { type Library, loadRelease } from './released-source.ts';
 
 /**
  * Digests of what the releases write in these tests. Never change one.
- * With a release that has a new cluster version or store version, add a row.
+ * With a release that has a new cluster version or store version, add a row. No directory is written below
+ * FIRST_CLUSTER_VERSION, so those rows go.
  */
 const RELEASED_DIRECTORIES = [
-  { clusterVersion: 6, vote: '821e583390ef2f75', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
   { clusterVersion: 7, vote: 'e8dd195de2a88b4b', log: '2ebb368688195596', snapshot: 'af6d4fe36b113134' },
 ];
 const RELEASED_STORE_SNAPSHOTS = [

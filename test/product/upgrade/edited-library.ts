@@ -1,51 +1,39 @@
-/** Builds of `raftchart/node` that stand for other releases, and clusters that mix them. */
+/** A build of the library that stands for the next release, and clusters that mix builds. */
 
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type * as present from '../../../runtime/entry-points/node.ts';
-import type { ClusterVersion } from '../../../runtime/node/cluster/cluster-version.ts';
-import type { MachineVersions } from '../../../runtime/node/data-directory/versions/machine-versions.ts';
-import type { VersionFile } from '../../../runtime/node/data-directory/versions/version-file.ts';
+import { LATEST_CLUSTER_VERSION } from '../../../runtime/node/cluster/cluster-version.ts';
 import { clusterVersionOf } from '../../../runtime/node/storage/format-version.ts';
 import { repository } from '../../../tools/build/repository.ts';
-import { bundleProgram, NODE_ENTRY_POINT } from '../../../tools/verification/torture/released-program.ts';
+import { bundleProgram } from '../../../tools/verification/torture/released-program.ts';
 import { SpecFixture } from '../../tools/generate/spec-fixture.ts';
 import { OpenedNodes } from '../server/opened-nodes.ts';
+import { LIBRARY, type Library as ReleasedLibrary } from './released-source.ts';
 
 export type Library = typeof present;
 export type MemberKind = 'openNode' | 'openHost';
 export type MemberOptions = Partial<present.OpenNodeOptions & present.OpenHostOptions>;
 type Member = present.RaftNode | present.RaftHost;
 
-const LIBRARY = `export * from './${NODE_ENTRY_POINT}';
-export { ClusterVersion } from './runtime/node/cluster/cluster-version.ts';
-export { MachineVersions } from './runtime/node/data-directory/versions/machine-versions.ts';
-export { VersionFile } from './runtime/node/data-directory/versions/version-file.ts';`;
+/** The cluster version that only `libraryWithNextVersion` supports. */
+export const NEXT = LATEST_CLUSTER_VERSION + 1;
 
-interface Versions {
-  readonly ClusterVersion: typeof ClusterVersion;
-  readonly MachineVersions: typeof MachineVersions;
-  readonly VersionFile: typeof VersionFile;
-}
-
-/** Bundles this checkout with one edit. Call `remove` when the last test has used it. */
-export async function editedLibrary(path: string, text: string, replacement: string) {
+/** Bundles this checkout with one more cluster version. Call `remove` when the last test has used it. */
+export async function libraryWithNextVersion() {
   const edited = new SpecFixture();
   for (const folder of ['spec', 'runtime', 'generated'])
     cpSync(join(repository, folder), join(edited.root, folder), {
       recursive: true,
       filter: (file) => !file.endsWith('tsconfig.json'),
     });
-  edited.plant(path, text, replacement);
+  const [last, added] = ['...MESSAGE_LAYOUTS]', `...MESSAGE_LAYOUTS, { since: ${NEXT} }]`];
+  edited.plant('runtime/node/cluster/cluster-version.ts', last, added);
   edited.write({ 'library.ts': LIBRARY });
-  const library: Library & Versions = await import(await bundleProgram(edited.root, 'library.ts'));
+  const library: ReleasedLibrary = await import(await bundleProgram(edited.root, 'library.ts'));
   return { library, remove: () => edited.remove() };
 }
-
-/** Supports only the cluster version of the previous release. */
-export const libraryWithFirstVersion = () =>
-  editedLibrary('runtime/node/cluster/cluster-version.ts', '...MESSAGE_LAYOUTS]', 'MESSAGE_LAYOUTS[0]]');
 
 export const NAMES = ['n1', 'n2', 'n3'];
 

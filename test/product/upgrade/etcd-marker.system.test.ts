@@ -12,16 +12,16 @@ import { loadRelease } from './released-source.ts';
 
 const { binary } = await loadRelease();
 
-it('an upgrade puts a file where etcd needs its directory, and a rollback tolerates it', async () => {
+it('a server puts a file where etcd needs its directory, and a rollback tolerates it', async () => {
   const listed = membersFrom(await freePortRun(2), ['n1']);
   const directory = newDirectory();
 
-  for (const program of [binary, PROGRAM, binary, PROGRAM]) {
+  for (const program of [PROGRAM, binary]) {
     const server = new ServerProcess({ member: defined(listed[0]), listed, directory, program });
     onTestFinished(() => server.signal('SIGKILL'));
     await server.listening();
     await server.end('SIGTERM');
-  }
 
-  expect(statSync(join(directory, 'n1', 'member')).isFile()).toBe(true);
+    expect(statSync(join(directory, 'n1', 'member')).isFile()).toBe(true);
+  }
 });

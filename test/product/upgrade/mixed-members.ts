@@ -16,14 +16,12 @@ import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { unpack } from '../../runtime/node/storage/released-data.ts';
 import { peersNamed } from '../../runtime/node/storage/released-peers.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { letLead } from './let-lead.ts';
 import { type Build, loadRelease } from './released-source.ts';
 
 const libraries = { current: { ...current, client }, released: (await loadRelease()).library };
 
 type Library = (typeof libraries)['current'];
 type Kind = 'openNode' | 'openHost';
-type Options = Pick<current.OpenNodeOptions, 'machines' | 'onFailure' | 'tls' | 'trustNetwork'>;
 
 /** The machine whose calls are in the logs of format 6. */
 const shopOf = ({ defineMachine, map }: Library) =>
@@ -91,7 +89,7 @@ export class MixedMembers {
     return { members: new MixedMembers(kind, directory, peers, await freePortRun(ids.length)), expected };
   }
 
-  async start(id: string, build: Build, options: Options = {}): Promise<void> {
+  async start(id: string, build: Build): Promise<void> {
     await this.#members.get(id)?.target.close();
     const library = libraries[build];
     const reachable = new Set<string>();
@@ -100,7 +98,6 @@ export class MixedMembers {
       ...this.#optionsOf(id),
       machines: [shopOf(library)],
       onReachable: (peer, isReachable) => void (isReachable ? reachable.add(peer) : reachable.delete(peer)),
-      ...options,
     });
     this.#members.set(id, { library, target });
   }
@@ -127,21 +124,11 @@ export class MixedMembers {
     }
     for (const table of tables)
       expect((await whenPossible(() => all(table.entries()))).map(({ key }) => key)).toEqual(keys);
-    for (const [at, user] of users.entries())
-      if (user.library === libraries.current) await expectScans(user, tables[at], keys);
+    for (const [at, user] of users.entries()) await expectScans(user, tables[at], keys);
     // No refusal of a peer, such as `wrongVersion`, persists.
     for (const peers of this.#reachable.values())
       await expect.poll(() => peers.size).toBe(this.#members.size - 1);
     expect(this.#problems.join()).not.toMatch(/otherHistory|otherFounders|lostData/);
-  }
-
-  /** Closes a node without the delay of an election. */
-  async handOver(id: string): Promise<void> {
-    await (defined(this.#members.get(id)).target as current.RaftNode).close({ handOver: true });
-  }
-
-  addAt(id: string, sku: string) {
-    return add(defined(this.#members.get(id)), sku);
   }
 
   stockAt(id: string) {
@@ -152,21 +139,11 @@ export class MixedMembers {
     const { library, target } = defined(this.#members.get(id));
     return { library, host: target as current.RaftHost };
   }
-
-  /** For each member, whether a restart would run logged calls again. */
-  replayCommands(): Promise<boolean[]> {
-    return Promise.all(
-      [...this.#members.values()].map(
-        async ({ target }) =>
-          ('sharedNode' in target ? await target.sharedNode() : target).status().replaysCommands,
-      ),
-    );
-  }
 }
 
 const mapOf = ({ library, target }: User) => library.openMap<number>(target, 'rolled');
 
-/** The release cuts a descending page at the wrong end, and cannot tell a client the maps of a machine. */
+/** Reads a machine by its name, and descending pages. */
 async function expectScans(user: User, table: client.TableData<number> | undefined, keys: readonly string[]) {
   const last = { prefix: '~', reverse: true, limit: 1 };
   const { state } = user.library.openMachine<ReturnType<typeof shopOf>>(user.target, 'shop');
@@ -182,7 +159,7 @@ const tableOf = ({ library, target }: User): Promise<client.TableData<number>> =
       : library.client.openTable<number>(target as client.RaftClient, 'rolled'),
   );
 
-/** Enough concurrent calls that a node sends them in batches, which a released node of this kind refuses. */
+/** Enough concurrent calls that a node sends them in batches. */
 const BURST_CALLS = 300;
 
 /** Nodes that a program has constructed from a storage and a transport. */
@@ -230,11 +207,6 @@ export class AssembledNodes {
     });
     this.#nodes.set(id, { library, target });
     await target.start();
-  }
-
-  async letLead(id: string): Promise<void> {
-    const nodes = [...this.#nodes.values()].map(({ target }) => target);
-    await letLead(defined(this.#nodes.get(id)).target, nodes);
   }
 
   /** Every node sends a burst of commands. The leader logs their changes, and not their calls. */

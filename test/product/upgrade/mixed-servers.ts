@@ -64,9 +64,10 @@ export class MixedServers {
     const { processes } = this;
     if (processes.isUp(name)) await processes.server(name).end('SIGTERM');
     processes.program = build === 'current' ? PROGRAM : binary;
+    // The joiner has no token, so it asks for the cluster id in a handshake at its first cluster version.
     const server =
       name === JOINER
-        ? processes.launch(name, 'existing', processes.names, this.#flags)
+        ? processes.launch(name, 'existing', processes.names)
         : processes.launch(name, 'new', FOUNDERS, this.#flags);
     this.#launched.push(server);
     await server.listening();

@@ -3,24 +3,24 @@
 import { beforeAll, expect, it } from 'vitest';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import {
-  ClusterVersion,
+  type ClusterVersion,
   FIRST_CLUSTER_VERSION as FIRST,
-  LATEST_CLUSTER_VERSION as NEXT,
 } from '../../../runtime/node/cluster/cluster-version.ts';
-import { MachineVersions } from '../../../runtime/node/data-directory/versions/machine-versions.ts';
-import { VersionFile } from '../../../runtime/node/data-directory/versions/version-file.ts';
+import type { MachineVersions } from '../../../runtime/node/data-directory/versions/machine-versions.ts';
 import { systemEnvironment } from '../../../runtime/node/system/system-environment.ts';
 import { VirtualClock } from '../../../runtime/raft/clock/virtual-clock.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { libraryWithFirstVersion, NAMES } from './edited-library.ts';
+import { libraryWithNextVersion, NAMES, NEXT } from './edited-library.ts';
+import { type Library, loadRelease } from './released-source.ts';
 
 const DELAY_SECONDS = 100;
 
-const next = { ClusterVersion, MachineVersions, VersionFile };
-let earlier: typeof next;
+let earlier: Library;
+let next: Library;
 beforeAll(async () => {
-  const edited = await libraryWithFirstVersion();
-  earlier = edited.library;
+  earlier = (await loadRelease()).library;
+  const edited = await libraryWithNextVersion();
+  next = edited.library;
   return edited.remove;
 });
 
@@ -32,10 +32,11 @@ class Cluster {
   readonly #versions: ClusterVersion[] = [];
 
   /** Starts a member, or restarts it. */
-  start(id: string, build: typeof next, hasReplayed = () => true): MachineVersions {
+  start(id: string, build: Library, hasReplayed = () => true): MachineVersions {
     this.stop(id);
     const clock = { ...systemEnvironment.clock, unixMs: () => Date.UTC(2027, 0) + this.#clock.nowMs() };
     const clusterVersion = new build.ClusterVersion();
+    clusterVersion.raise(FIRST);
     const member = new build.MachineVersions({
       supported: 1,
       delayMs: 1000 * DELAY_SECONDS,

@@ -2,12 +2,15 @@
 
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { emitCodec, LAYOUTS_FILE } from '../../../tools/generate/codec/emit-codec.ts';
+import { FIRST_VERSION as FIRST } from '../../../tools/generate/codec/read-message-shapes.ts';
 import { changedLayouts } from '../../../tools/generate/diagnostics/changed-layouts.ts';
 import { readSources } from '../../../tools/generate/diagnostics/spec-sources.ts';
 import { ChartRefused } from '../../../tools/generate/refusal.ts';
 import { SpecSource } from '../../../tools/generate/spec-source.ts';
 import { generatedProblems } from '../../../tools/generate/type-check.ts';
 import { SpecFixture } from './spec-fixture.ts';
+
+const NEXT = FIRST + 1;
 
 const ping = `export interface Ping {
   readonly type: 'Ping';
@@ -51,31 +54,31 @@ const count = 'readonly count: number;';
 it('the advised version is one that no other feature has taken, but an earlier tag is accepted', () => {
   const withHops = (tags: string) =>
     both.replace(count, `${count}\n  /** ${tags} */\n  readonly hops: number;`);
-  const heading = 'versions up to 8 are taken\n';
+  const heading = `versions up to ${NEXT + 1} are taken\n`;
 
-  expect(changesIn(withHops('New.'), heading)).toEqual([expect.stringContaining('Add @since 9 ')]);
-  expect(changesIn(withHops('@since 7 @default 0'), heading)).toEqual([]);
+  expect(changesIn(withHops('New.'), heading)).toEqual([expect.stringContaining(`Add @since ${NEXT + 2} `)]);
+  expect(changesIn(withHops(`@since ${NEXT} @default 0`), heading)).toEqual([]);
 });
 
 it('a change that breaks several released versions is reported once', () => {
   const withHops = both.replace(count, `${count}\n  readonly hops: number;`);
-  const secondRelease = released.replace('version 6', 'version 7');
+  const secondRelease = released.replace(`version ${FIRST}`, `version ${NEXT}`);
 
-  expect(changesIn(withHops, secondRelease)).toEqual([expect.stringContaining('Add @since 8 ')]);
+  expect(changesIn(withHops, secondRelease)).toEqual([expect.stringContaining(`Add @since ${NEXT + 1} `)]);
 });
 
 it.each([
   [
     'a new field',
     both.replace(count, `${count}\n  readonly hops: number;`),
-    /:4 .* 'hops' of Ping.* @since 7/,
+    RegExp(`:4 .* 'hops' of Ping.* @since ${NEXT}`),
   ],
-  ['a removed field', both.replace(`  ${count}\n`, ''), /:1 .* 'count' of Ping, which is missing.* @until 7/],
+  ['a removed field', both.replace(`  ${count}\n`, ''), RegExp(`:1 .* 'count' of Ping, which is missing.* @until ${NEXT}`)],
   ['another type', both.replace(count, 'readonly count: boolean;'), /:3 .* 'count' of Ping differently/],
   [
     'a new message',
     `${both.replace('| Pong', '| Pong | Pang')}${pong.replaceAll('Pong', 'Pang')}`,
-    /'Pang'.*@since 7/,
+    RegExp(`'Pang'.*@since ${NEXT}`),
   ],
   ['a removed message', `${ping}export type PeerMessage = Ping;\n`, /'Pong', which is missing/],
   ['another order', both.replace('Ping | Pong', 'Pong | Ping'), /different type number for 'Pong'/],
@@ -84,14 +87,14 @@ it.each([
 });
 
 const tagged = [
-  ['a new field', both.replace(count, `/** @since 7 @default 3 */\n  readonly hops: number;\n  ${count}`)],
+  ['a new field', both.replace(count, `/** @since ${NEXT} @default 3 */\n  readonly hops: number;\n  ${count}`)],
   [
     'a removed field',
-    both.replace('  readonly isLast', '  /** @until 7 @default true */\n  readonly isLast'),
+    both.replace('  readonly isLast', `  /** @until ${NEXT} @default true */\n  readonly isLast`),
   ],
   [
     'a new message',
-    `${both.replace('| Pong', '| Pong | Pang')}/** @since 7 */\n${pong.replaceAll('Pong', 'Pang')}`,
+    `${both.replace('| Pong', '| Pong | Pang')}/** @since ${NEXT} */\n${pong.replaceAll('Pong', 'Pang')}`,
   ],
 ] as const;
 
@@ -106,12 +109,12 @@ it.each(tagged)(
 );
 
 it.each([
-  ['@since 7', 'number', /hops has no @default.*Write @default 0/s],
-  ['@since 7 @default yes', 'number', /@default yes is not a value of hops/],
+  [`@since ${NEXT}`, 'number', /hops has no @default.*Write @default 0/s],
+  [`@since ${NEXT} @default yes`, 'number', /@default yes is not a value of hops/],
   ['@since soon @default 0', 'number', /@since soon is not a version/],
-  ['@since 6 @default 0', 'number', /@since 6 is too old.*Remove the tag.*write @since 7/s],
-  ['@until 5 @default 0', 'number', /@until 5 is too old.*Delete the field.*write @until 7/s],
-  ['@since 7 @default 0 @maxBytes 9', 'Uint8Array', /Let its type allow null/],
+  [`@since ${FIRST} @default 0`, 'number', RegExp(`@since ${FIRST} is too old.*Remove the tag.*write @since ${NEXT}`, 's')],
+  ['@until 5 @default 0', 'number', RegExp(`@until 5 is too old.*Delete the field.*write @until ${NEXT}`, 's')],
+  [`@since ${NEXT} @default 0 @maxBytes 9`, 'Uint8Array', /Let its type allow null/],
 ])('the tags %s of a field with the type %s are refused', (tags, type, expected) => {
   const field = `/** ${tags} */\n  readonly hops: ${type};`;
   const fixture = fixtureWith(both.replace(count, `${count}\n  ${field}`));

@@ -337,7 +337,6 @@ function drawSizes(random: SeededRandom, { heartbeatIntervalMs }: ScheduleOption
 
 function drawUpgrade(random: SeededRandom, plan: Plan): Pick<Plan, 'upgrade' | 'variesLeases'> {
   const { electionTimeoutMs, leaseReads } = plan;
-  // Not both: below cluster version 7, the runtime refuses to change these settings.
   if (leaseReads !== null && random.fork('varied leases').chance(0.3)) return { variesLeases: true };
   const older = MESSAGE_LAYOUTS.slice(0, -1);
   if (older.length === 0 || !random.chance(0.25)) return {};

@@ -17,7 +17,6 @@ import {
   LostDataError,
   StorageFailedError,
 } from '../../../runtime/raft/storage/storage-errors.ts';
-import type { StartingServer } from '../../../runtime/raft/surroundings.ts';
 import type { LeaseExpiry } from '../../../runtime/server/backend/lease-expiry.ts';
 import { isJoint, simpleConfiguration } from '../../../spec/rules/membership.ts';
 import type { SeededRandom } from '../../lib/seeded-random.ts';
@@ -257,7 +256,7 @@ export class SimulatedServer extends PausableProcess implements Port {
     };
     const promises = {
       read: () => this.#promised,
-      write: async ({ leaseLimits }: StartingServer) => {
+      write: async (leaseLimits: LeaseLimits) => {
         this.#promised = leaseLimits;
       },
     };

@@ -51,6 +51,26 @@ it('every member shows the size and the quota of a store that fills up', async (
   }
 });
 
+it('a member that gets a full store as a snapshot reports it, without a further write', async () => {
+  const cluster = await MachineCluster.open({
+    quotaBytes,
+    compactionLimits: { maxEntries: 2, keptEntries: 0 },
+  });
+  const orders = openMap(cluster.node('n1'), 'orders');
+  cluster.isolate('n3');
+  for (let at = 0; at < 10; at += 1) await cluster.until(orders.set(`${at}`, 'x'.repeat(100_000)));
+  // These commands put the last write into a snapshot. They are not for the store.
+  await cluster.proposeMany(6);
+  await cluster.wait(100);
+  cluster.problems.length = 0;
+
+  cluster.isLost = () => false;
+  await cluster.wait(2000);
+
+  expect(cluster.node('n3').status().snapshotIndex).toBeGreaterThan(0);
+  expect(cluster.problems).toMatchObject([{ kind: 'storeFull', detail: expect.stringContaining('on n3') }]);
+});
+
 it('a member that restarts reports the present level, and not those of its replay', async () => {
   const { cluster, orders, kindsOn } = await filled();
   await cluster.until(orders.delete('0'));

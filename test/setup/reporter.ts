@@ -1,4 +1,4 @@
-/** Prints progress, failures, skipped tests with their reasons, the slowest files, and a summary. */
+/** Prints progress, failures, skipped tests with their reasons, a summary, and the slowest files. */
 
 import { MinimalReporter, type Reporter, type TestModule, type TestSpecification } from 'vitest/node';
 import { StatusLine } from '../../tools/lib/terminal/status-line.ts';
@@ -40,13 +40,13 @@ export default class QuietReporter extends MinimalReporter {
       if (result.state === 'skipped' && result.note !== undefined)
         this.log(`Skipped, because ${result.note}:\n  ${test.module.relativeModuleId} > ${test.fullName}`);
     }
-    if (files.length > SLOWEST_FILES) this.#logSlowest(files);
     super.onTestRunEnd(files, errors, reason);
+    if (files.length > SLOWEST_FILES) this.#logSlowest(files);
   }
 
   #logSlowest(files: readonly TestModule[]): void {
     const sorted = files.toSorted((one, other) => secondsOf(other) - secondsOf(one));
-    this.log('\nThe slowest files:');
+    this.log('The slowest files:');
     for (const file of sorted.slice(0, SLOWEST_FILES))
       this.log(`${secondsOf(file).toFixed(1).padStart(8)} s  ${file.relativeModuleId}`);
   }

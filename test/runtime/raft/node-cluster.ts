@@ -22,13 +22,14 @@ class Journal implements StateMachine {
     return bytesOf(`${textOf(request)}: ${this.commands.join(' ')}`);
   }
 
-  /** All commands as one string, in chunks of 16 bytes. */
+  /** All commands as one string, in chunks of 16 bytes, or in a thousand larger ones. */
   snapshot(): SnapshotSource {
     const bytes = bytesOf(JSON.stringify(this.commands));
+    const pieceBytes = Math.max(16, Math.ceil(bytes.length / 1000));
     let offset = 0;
     const next = () => {
-      const piece = bytes.slice(offset, offset + 16);
-      offset += 16;
+      const piece = bytes.slice(offset, offset + pieceBytes);
+      offset += pieceBytes;
       return piece.byteLength === 0 ? null : piece;
     };
     return { next, close: () => {} };

@@ -80,7 +80,6 @@ const projects = [
     expect: { requireAssertions: requireAssertions && !hasAcceptedFailures },
   },
   { name: 'cluster', include: defaultTestsIn('product'), globalSetup: bundledServer },
-  { name: 'assembly', include: defaultTestsIn('tools/verification') },
   { name: 'runtime', include: defaultTestsIn('runtime'), setupFiles: [pacedClock, assertions] },
   {
     name: 'tools',

@@ -3,7 +3,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { createMachine, fromPromise } from 'xstate';
+import { assign, createMachine, fromPromise } from 'xstate';
 import { defined } from '../../../../runtime/base/assert.ts';
 import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
 import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
@@ -25,6 +25,7 @@ import { openTable } from '../../../../runtime/tables/table.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { all, startWorker } from '../../actors/opened-actors.ts';
 import { whenPossible } from '../../groups/opened-hosts.ts';
+import { listInMemory } from './list-in-memory.ts';
 import { listOnDisk } from './list-on-disk.ts';
 import { ARCHIVES, openMembers, passTimersOf, unpackForAll } from './released-data.ts';
 import { peersNamed } from './released-peers.ts';
@@ -44,10 +45,21 @@ interface Expected {
   /** Since format 10. */
   readonly 'list on disk': readonly string[];
   readonly 'map beside the disk': string;
+  /** Since format 12. */
+  readonly 'group names': readonly ('orders' | 'stock')[];
+  readonly 'group orders': readonly string[];
+  readonly 'group stock': readonly string[];
+  readonly count: number;
+  readonly values: readonly (readonly [string, unknown])[];
 }
 
 const SOURCES = ['directories', 'backup'] as const;
-const IDS = { nodes: ['a', 'b', 'c'], hosts: ['h1', 'h2', 'h3'], 'on-disk': ['d1', 'd2', 'd3'] };
+const IDS = {
+  nodes: ['a', 'b', 'c'],
+  hosts: ['h1', 'h2', 'h3'],
+  'on-disk': ['d1', 'd2', 'd3'],
+  groups: ['g1', 'g2', 'g3'],
+};
 
 /** The log holds changes, so the command need not be the one that the release ran. */
 const shop = defineMachine({
@@ -59,6 +71,8 @@ const shop = defineMachine({
 const stockOf = async (node: RaftNode) => [
   ...(await whenPossible(() => openMachine(node, shop).state.stock.entries())),
 ];
+const listOf = async (node: RaftNode): Promise<string[]> =>
+  JSON.parse(Buffer.from(await whenPossible(() => node.read(new Uint8Array(1)))).toString());
 const settingsOf = async (member: RaftNode | RaftHost) =>
   Object.fromEntries(await whenPossible(() => openMap(member, 'settings').entries()));
 
@@ -208,7 +222,9 @@ describe.each(ARCHIVES.filter(({ format }) => format >= 7))(
         const { expected } = released();
         const [seen, prices] = expected.basket;
         const context = { seen: new Set(seen), prices: new Map(prices) };
-        const basketsOf = (node: RaftNode) => openActors(node, createMachine({ id: 'basket' }));
+        // The store refuses a chart whose context has other fields than the recorded ones.
+        const chart = createMachine({ id: 'basket', context: { seen: new Set(), prices: new Map() } });
+        const basketsOf = (node: RaftNode) => openActors(node, chart);
         const basketOf = (node: RaftNode, id: string) => whenPossible(() => basketsOf(node).getSnapshot(id));
         const dataDir = copyOf('standalone');
 
@@ -231,7 +247,7 @@ describe.each(ARCHIVES.filter(({ format }) => format >= 7))(
         async (source) => {
           const { 'list on disk': list, 'map beside the disk': colour } = released().expected;
           const contentOf = async (node: RaftNode) => ({
-            list: JSON.parse(Buffer.from(await whenPossible(() => node.read(new Uint8Array(1)))).toString()),
+            list: await listOf(node),
             settings: await settingsOf(node),
           });
           const options = await optionsOf('on-disk', source);
@@ -249,5 +265,64 @@ describe.each(ARCHIVES.filter(({ format }) => format >= 7))(
             expect(await contentOf(node)).toEqual({ list: [...list, 'new'], settings: { colour, new: 1 } });
         },
       );
+
+    if (format >= 12)
+      it.each(SOURCES)(
+        'three hosts have their own groups from the %s, and keep new commands',
+        async (source) => {
+          const { expected } = released();
+          const names = expected['group names'];
+          const expectGroups = (hosts: readonly RaftHost[], added: readonly string[]) =>
+            Promise.all(
+              names.map(async (name) => {
+                const open = (host: RaftHost) => host.openGroup(name, { stateMachine: listInMemory() });
+                const nodes = await Promise.all(hosts.map(open));
+                for (const node of nodes)
+                  expect(await listOf(node)).toEqual([...expected[`group ${name}`], ...added]);
+                return defined(nodes[0]);
+              }),
+            );
+          const options = await optionsOf('groups', source);
+
+          const { members, restart } = await openMembers(IDS.groups, (id) => openHost(options(id)));
+
+          for (const host of members) expect(host.groupNames).toEqual(names);
+          for (const node of await expectGroups(members, []))
+            await whenPossible(async () => {
+              // An attempt with an unknown outcome may have added it.
+              if (!(await listOf(node)).includes('new')) await node.propose(Buffer.from('new'));
+            });
+          await expectGroups(await restart(), ['new']);
+        },
+      );
+
+    if (format >= 12)
+      it('an actor knows its old keys, a map has values that look tagged, and both keep new writes', async () => {
+        const { count, values } = released().expected;
+        const tally = createMachine({
+          id: 'tally',
+          context: { count: 0 },
+          on: { add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+        });
+        const countAfter = async (node: RaftNode, key: string) => {
+          const tallies = openActors(node, tally);
+          return (await whenPossible(() => tallies.send('one', { type: 'add' }, { key }))).context.count;
+        };
+        const valuesOf = async (node: RaftNode) => [
+          ...(await whenPossible(() => openMap(node, 'values').entries())),
+        ];
+        const dataDir = copyOf('keyed');
+
+        const { members, restart } = await openMembers(['alone'], () => openNode({ dataDir, machines }));
+
+        const [node] = members;
+        for (let at = 0; at < count; at += 1) expect(await countAfter(node, `k${at}`)).toBe(count);
+        expect(await valuesOf(node)).toEqual(values);
+        expect(await countAfter(node, 'new')).toBe(count + 1);
+        await whenPossible(() => openMap(node, 'values').set('new', 1));
+        const [restarted] = await restart();
+        for (const key of ['k0', 'new']) expect(await countAfter(restarted, key)).toBe(count + 1);
+        expect(await valuesOf(restarted)).toEqual([...values, ['new', 1]]);
+      });
   },
 );

@@ -17,6 +17,7 @@ export const ARCHIVES = [
   { format: 9, digest: '11bf922b1604c37e' },
   { format: 10, digest: 'f310102fe8f7f86e' },
   { format: 11, digest: 'fd633e65b5ffa133' },
+  { format: 12, digest: 'aee007bfb83b7033' },
 ];
 
 export const archiveOf = (format: number) => join(import.meta.dirname, `format-${format}.tgz`);

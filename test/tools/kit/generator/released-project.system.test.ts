@@ -1,4 +1,4 @@
-/** The archive has eleven charts, a program, and the modules that the previous release has generated. */
+/** The archive has eleven charts, a program, and the modules that OLDEST_PEER_RELEASE has generated. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
@@ -34,7 +34,7 @@ it('the program passes its type check, and runs', () => {
   expect(outputOf(root)).toContain("server → bob { type: 'Written', token: 2 }");
 });
 
-it.each(names)('%s has the same snapshots as with the modules of the previous release', async (name) => {
+it.each(names)('%s has the same snapshots as with the released modules', async (name) => {
   const log = vi.spyOn(console, 'log').mockReturnValue();
   onTestFinished(() => log.mockRestore());
   const { events } = (await fixture.load(`spec/${name}.machine.ts`))[name] as AnyStateMachine;

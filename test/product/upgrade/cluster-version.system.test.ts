@@ -8,7 +8,14 @@ import { FIRST_CLUSTER_VERSION as FIRST } from '../../../runtime/node/cluster/cl
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { post } from '../../runtime/server/api/served.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { type Library, libraryWithNextVersion, type MemberOptions, NAMES, NEXT, ThreeMembers } from './edited-library.ts';
+import {
+  type Library,
+  libraryWithNextVersion,
+  type MemberOptions,
+  NAMES,
+  NEXT,
+  ThreeMembers,
+} from './edited-library.ts';
 import { loadRelease } from './released-source.ts';
 
 const FOR_A_LONG_TIME = { machineVersionDelayMs: 2 ** 30 };

@@ -73,7 +73,11 @@ it.each([
     both.replace(count, `${count}\n  readonly hops: number;`),
     RegExp(`:4 .* 'hops' of Ping.* @since ${NEXT}`),
   ],
-  ['a removed field', both.replace(`  ${count}\n`, ''), RegExp(`:1 .* 'count' of Ping, which is missing.* @until ${NEXT}`)],
+  [
+    'a removed field',
+    both.replace(`  ${count}\n`, ''),
+    RegExp(`:1 .* 'count' of Ping, which is missing.* @until ${NEXT}`),
+  ],
   ['another type', both.replace(count, 'readonly count: boolean;'), /:3 .* 'count' of Ping differently/],
   [
     'a new message',
@@ -87,7 +91,10 @@ it.each([
 });
 
 const tagged = [
-  ['a new field', both.replace(count, `/** @since ${NEXT} @default 3 */\n  readonly hops: number;\n  ${count}`)],
+  [
+    'a new field',
+    both.replace(count, `/** @since ${NEXT} @default 3 */\n  readonly hops: number;\n  ${count}`),
+  ],
   [
     'a removed field',
     both.replace('  readonly isLast', `  /** @until ${NEXT} @default true */\n  readonly isLast`),
@@ -112,8 +119,16 @@ it.each([
   [`@since ${NEXT}`, 'number', /hops has no @default.*Write @default 0/s],
   [`@since ${NEXT} @default yes`, 'number', /@default yes is not a value of hops/],
   ['@since soon @default 0', 'number', /@since soon is not a version/],
-  [`@since ${FIRST} @default 0`, 'number', RegExp(`@since ${FIRST} is too old.*Remove the tag.*write @since ${NEXT}`, 's')],
-  ['@until 5 @default 0', 'number', RegExp(`@until 5 is too old.*Delete the field.*write @until ${NEXT}`, 's')],
+  [
+    `@since ${FIRST} @default 0`,
+    'number',
+    RegExp(`@since ${FIRST} is too old.*Remove the tag.*write @since ${NEXT}`, 's'),
+  ],
+  [
+    '@until 5 @default 0',
+    'number',
+    RegExp(`@until 5 is too old.*Delete the field.*write @until ${NEXT}`, 's'),
+  ],
   [`@since ${NEXT} @default 0 @maxBytes 9`, 'Uint8Array', /Let its type allow null/],
 ])('the tags %s of a field with the type %s are refused', (tags, type, expected) => {
   const field = `/** ${tags} */\n  readonly hops: ${type};`;

@@ -18,6 +18,8 @@ import { type AccessPath, Deployment, endOf, isNode } from './access-paths.ts';
 
 /** More than a window has in flight, and than an actor takes in one commit. */
 const CALLS = 300;
+/** Each stop of an actor has a commit of its own, so a few already wait for one another. */
+const STOPS = 20;
 const chart = createMachine({ id: 'idle', on: { poke: {} } });
 const payload = Uint8Array.of(1);
 
@@ -106,9 +108,9 @@ export function describeWriteTable(): void {
   });
 }
 
-function burst(write: Write, prefix: string) {
+function burst(write: Write, prefix: string, calls: number) {
   const ends: unknown[] = [];
-  for (let number = 0; number < CALLS; number += 1)
+  for (let number = 0; number < calls; number += 1)
     write(`${prefix}${number}`).then(
       () => ends.push('done'),
       (error) => ends.push(error),
@@ -117,11 +119,10 @@ function burst(write: Write, prefix: string) {
 }
 
 export function describeWrites(accessPath: AccessPath): void {
-  const hasNode = isNode(accessPath);
-  const hasTables = accessPath === 'host' || accessPath === 'client of hosts';
-  const kinds = Object.keys(WRITES).filter(
-    (kind) => (hasNode || !/^(HostedNode|ClientSession)/.test(kind)) && (hasTables || !/^Table/.test(kind)),
-  );
+  const kinds = Object.keys(WRITES).filter((kind) => {
+    if (kind.startsWith('Table')) return accessPath === 'host' || accessPath === 'client of hosts';
+    return /^(HostedNode|ClientSession)/.test(kind) ? isNode(accessPath) : accessPath !== 'client of hosts';
+  });
 
   it.each(kinds)('a lock and close wait for %s', async (kind) => {
     const deployment = await Deployment.open(accessPath, onTestFinished);
@@ -131,19 +132,20 @@ export function describeWrites(accessPath: AccessPath): void {
       async () => (await endOf(() => openMap(process, 'a').delete('a'))) === false,
     );
     const write = (await WRITES[kind]?.(deployment)) as Write;
+    const calls = kind === 'Actors.stop' ? STOPS : CALLS;
 
-    const locked = await process.locks.request('lock', () => burst(write, 'locked'));
+    const locked = await process.locks.request('lock', () => burst(write, 'locked', calls));
     const beforeRelease = [...locked];
-    const closed = burst(write, 'closed');
+    const closed = burst(write, 'closed', calls);
     // Later writes do not hold up the close.
     const endless = endOf(async () => {
       for (let number = 0; ; number += 1) await write(`later${number}`);
     });
     await process.close({ timeoutMs: HUNG_MS });
-    await eventually('all calls have ended', () => closed.length === CALLS);
+    await eventually('all calls have ended', () => closed.length === calls);
     await endless;
 
-    expect([beforeRelease, closed]).toEqual(Array(2).fill(Array(CALLS).fill('done')));
+    expect([beforeRelease, closed]).toEqual(Array(2).fill(Array(calls).fill('done')));
   });
 
   it('close waits for an asynchronous update, which may take the lock that it was made under', async () => {

@@ -3,7 +3,7 @@
  * deploy follows the advice. Nothing may then go on in another role.
  */
 
-import { expect } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, sendTo } from 'xstate';
 import { type ActorsOptions, NotDurableError, openActors } from '../../../runtime/entry-points/actors.ts';
 import { SeededRandom } from '../../../tools/lib/seeded-random.ts';
@@ -33,6 +33,9 @@ type Actors = ReturnType<typeof openActors<AnyStateMachine>>;
 
 const DEPLOY_DAY = 4.5;
 const look = { type: 'look' };
+
+/** `cluster.advance` would also simulate a minute of heartbeats. */
+const passDays = (days: number) => vi.setSystemTime(Date.now() + days * DAY_MS);
 
 const newChild = () =>
   createMachine({
@@ -148,7 +151,7 @@ async function checkEdit(cluster: Cluster, seed: number): Promise<boolean> {
   const roles = new Map(rolesIn(before));
   for (const child of roles.keys())
     if (!child.startsWith('xstate') && random.chance(0.2)) await old.send(id, { type: 'end', id: child });
-  await cluster.advance(DEPLOY_DAY * DAY_MS);
+  passDays(DEPLOY_DAY);
   await old.send(id, look);
 
   const after = before.map((region) => edited(region, random));
@@ -163,7 +166,7 @@ async function checkEdit(cluster: Cluster, seed: number): Promise<boolean> {
     (stored) => (renamed[stored] = newIds.get(roles.get(stored) ?? '') ?? null),
   );
 
-  if (refusal === null) await checkRoles(cluster, () => actors.send(id, look), before, after);
+  if (refusal === null) await checkRoles(() => actors.send(id, look), before, after);
   // A deploy starts no child, and the id of an invoke may be one that XState gives to another.
   else expect(refusal).toMatch(/has not started|two invokes have the id/);
   await actors.stop(id);
@@ -171,7 +174,6 @@ async function checkEdit(cluster: Cluster, seed: number): Promise<boolean> {
 }
 
 async function checkRoles(
-  cluster: Cluster,
   read: () => ReturnType<Actors['send']>,
   before: readonly Region[],
   after: readonly Region[],
@@ -184,7 +186,7 @@ async function checkRoles(
     regions.flatMap(({ timers }) => timers.filter(({ days }) => days < day).map(({ role }) => role));
   let today = DEPLOY_DAY;
   for (const day of [6.5, 7.5, 9.5, 10.5, 20]) {
-    await cluster.advance((day - today) * DAY_MS);
+    passDays(day - today);
     today = day;
     const due = new Set([...dueIn(before, DEPLOY_DAY), ...dueIn(after, day)]);
     expect((await read()).context.fired.toSorted()).toEqual([...due].sort());
@@ -193,6 +195,8 @@ async function checkRoles(
 
 /** Resolves with the number of edits after which the actor has gone on. */
 export async function checkEdits(firstSeed: number, count: number): Promise<number> {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
   const cluster = await startCluster();
   let continued = 0;
   for (let seed = firstSeed; seed < firstSeed + count; seed += 1)

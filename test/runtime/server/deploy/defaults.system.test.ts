@@ -35,17 +35,25 @@ const launches = {
   },
 };
 
+type Values = readonly (readonly [name: string, value: string])[];
+
 const variableOf = (name: string) => name.toUpperCase().replaceAll('-', '_');
-const sources: Record<string, (name: string, value: string) => Invocation> = {
-  'a flag': (name, value) => ({ words: [`--${name}`, value] }),
-  'RAFTCHART_…': (name, value) => ({ variables: { [`RAFTCHART_${variableOf(name)}`]: value } }),
-  'ETCD_…': (name, value) => ({ variables: { [`ETCD_${variableOf(name)}`]: value } }),
-  'a config file': (name, value) => {
+const asVariables = (prefix: string) => (values: Values) => ({
+  variables: Object.fromEntries(values.map(([name, value]) => [prefix + variableOf(name), value])),
+});
+const sources: Record<string, (values: Values) => Invocation> = {
+  'a flag': (values) => ({ words: values.flatMap(([name, value]) => [`--${name}`, value]) }),
+  'RAFTCHART_…': asVariables('RAFTCHART_'),
+  'ETCD_…': asVariables('ETCD_'),
+  'a config file': (values) => {
     const path = join(newDirectory(), 'etcd.yml');
-    writeFileSync(path, `${name}: '${value}' # Ours\n`);
+    writeFileSync(path, values.map(([name, value]) => `${name}: '${value}' # Ours\n`).join(''));
     return { variables: { ETCD_CONFIG_FILE: path } };
   },
 };
+
+/** These switch other defaults off, which could then outrank nothing. So they get a launch of their own. */
+const isSwitch = (name: string) => /^(listen-(peer|client)-urls|initial-cluster-state)$/.test(name);
 
 /** Runs a launch with stand-ins for the server and for the script that adds a member. */
 function launched(launch: Required<Invocation>, { words = [], variables }: Invocation = {}) {
@@ -63,11 +71,12 @@ describe.each(Object.entries(sources))('%s', (_, set) => {
   it.each(Object.entries(launches))('overrides each default of the %s', (_, launch) => {
     const { settings } = launched(launch);
     const names = settingNames.filter((name) => settings.get(name) !== undefined);
-    const own = (name: string) => (name === 'initial-cluster' ? 'raftchart-3=own' : 'own');
+    const own = (name: string) => (name === 'initial-cluster' ? 'own=own' : 'own');
 
-    const kept = names.filter(
-      (name) => launched(launch, set(name, own(name))).settings.get(name)?.text !== own(name),
-    );
+    const kept = [names.filter(isSwitch), names.filter((name) => !isSwitch(name))].flatMap((some) => {
+      const found = launched(launch, set(some.map((name) => [name, own(name)]))).settings;
+      return some.filter((name) => found.get(name)?.text !== own(name));
+    });
 
     expect(names).toContain('data-dir');
     expect(kept).toEqual([]);
@@ -78,7 +87,7 @@ describe.each(Object.entries(sources))('%s', (_, set) => {
     const dataDir = newDirectory();
     writeFileSync(join(dataDir, 'identity.json'), '{}');
 
-    expect(launched(launches.pod, set('data-dir', dataDir)).added).toBeUndefined();
+    expect(launched(launches.pod, set([['data-dir', dataDir]])).added).toBeUndefined();
   });
 
   it.each([
@@ -86,7 +95,7 @@ describe.each(Object.entries(sources))('%s', (_, set) => {
     ['initial-cluster', 'a=http://a:1,raftchart-3=http://own:1', 'http://own:1'],
     ['listen-peer-urls', 'https://0.0.0.0:2380', 'https://raftchart-3.raftchart-peers:2380'],
   ])('changes the URL with which a pod adds itself, by %s', (name, value, url) => {
-    expect(launched(launches.pod, set(name, value)).added).toBe(url);
+    expect(launched(launches.pod, set([[name, value]])).added).toBe(url);
   });
 });
 

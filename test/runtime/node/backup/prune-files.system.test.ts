@@ -11,6 +11,7 @@ import { failure } from '../../../../runtime/node/testing/memory-files.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { damage, ModelCluster, survey } from './random-nights.ts';
+import { readingAtOnce } from './reading-at-once.ts';
 
 /** A job that crashes at a random call, or not at all. */
 function crashing(random: SeededRandom): Environment {
@@ -19,7 +20,7 @@ function crashing(random: SeededRandom): Environment {
     <Words extends unknown[], Result>(call: (...words: Words) => Promise<Result>) =>
     (...words: Words) =>
       callsLeft-- > 0 ? call(...words) : Promise.reject(failure('EIO', 'crash'));
-  const { backupFiles, files } = systemEnvironment;
+  const { backupFiles, files } = readingAtOnce;
   const { open, rename, rm } = backupFiles;
   return {
     ...systemEnvironment,

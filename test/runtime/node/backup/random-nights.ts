@@ -6,9 +6,9 @@ import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { BackupReader, type BackupWriter } from '../../../../runtime/node/backup/backup-file.ts';
 import type { Manifest } from '../../../../runtime/node/backup/backup-headers.ts';
 import type { History } from '../../../../runtime/node/cluster/history.ts';
-import { systemEnvironment } from '../../../../runtime/node/system/system-environment.ts';
 import type { ByteString } from '../../../../runtime/store/byte-string.ts';
 import type { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
+import { readingAtOnce } from './reading-at-once.ts';
 
 export const historyOf = (id: string): History => ({
   id,
@@ -106,7 +106,7 @@ export async function survey(directory: string) {
   const damaged: string[] = [];
   const newest = new Map<string, number>();
   for (const name of readdirSync(directory)) {
-    const items = await BackupReader.using(systemEnvironment, [join(directory, name)], async ([reader]) =>
+    const items = await BackupReader.using(readingAtOnce, [join(directory, name)], async ([reader]) =>
       reader?.verify(() => {}),
     ).catch(() => void damaged.push(name));
     let createdMs = 0;

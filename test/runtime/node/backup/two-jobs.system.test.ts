@@ -7,10 +7,10 @@ import { SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import { checkBackup } from '../../../../runtime/node/backup/backup-contents.ts';
 import { writeBackup } from '../../../../runtime/node/backup/backup-file.ts';
 import type { Environment } from '../../../../runtime/node/system/environment.ts';
-import { systemEnvironment } from '../../../../runtime/node/system/system-environment.ts';
 import { failure } from '../../../../runtime/node/testing/memory-files.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
+import { readingAtOnce } from './reading-at-once.ts';
 
 /** Runs one job at a time, up to its next call. All calls of a job that has crashed fail. */
 class Scheduler {
@@ -32,10 +32,10 @@ class Scheduler {
         if (this.crashed.has(job)) throw failure('EIO', job);
         return await call(...words);
       };
-    const { backupFiles, clock, files } = systemEnvironment;
+    const { backupFiles, clock, files } = readingAtOnce;
     this.#running += 1;
     const outcome = await work({
-      ...systemEnvironment,
+      ...readingAtOnce,
       random: () => 0,
       clock: { ...clock, nowMs: () => 0 },
       files: { ...files, flushDirectory: async () => {} },
@@ -81,9 +81,7 @@ function backUp(environment: Environment, path: string, own: string) {
 
 async function itemsIn(directory: string): Promise<readonly string[]> {
   const names = readdirSync(directory).filter((name) => !name.endsWith('.part'));
-  const files = await Promise.all(
-    names.map((name) => checkBackup(systemEnvironment, [join(directory, name)])),
-  );
+  const files = await Promise.all(names.map((name) => checkBackup(readingAtOnce, [join(directory, name)])));
   return files.flatMap(({ items }) => items.map(({ item }) => item));
 }
 
@@ -96,7 +94,7 @@ it.each([
   for (let seed = 1; seed <= 50; seed += 1) {
     const [directory, scheduler, jobs] = [newDirectory(), new Scheduler(seed), ['a', 'b', 'c']];
     const path = join(directory, 'shop.backup');
-    for (const group of earlier) await backUp(systemEnvironment, path, group);
+    for (const group of earlier) await backUp(readingAtOnce, path, group);
 
     const outcomes = await Promise.all(
       jobs.map((job) => scheduler.run(job, links === 'with', (each) => backUp(each, path, job))),

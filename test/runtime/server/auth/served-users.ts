@@ -1,9 +1,10 @@
 /** An API server with authentication enabled, for one test. */
 import { type Client, createClient } from '@connectrpc/connect';
 import { createGrpcTransport } from '@connectrpc/connect-node';
+import { hashSync } from 'bcryptjs';
 import type { ApiServerOptions } from '../../../../runtime/server/api/api-server.ts';
 import { Auth, KV, Permission_Type } from '../../../../runtime/server/api/protocol/rpc_pb.ts';
-import { type Served, serve } from '../api/served.ts';
+import { base64, type Served, serve } from '../api/served.ts';
 
 export interface ServedUsers extends Served {
   readonly auth: Client<typeof Auth>;
@@ -25,7 +26,9 @@ export async function serveUsers(options: Partial<ApiServerOptions> = {}): Promi
   const served = await serve(options);
   const transport = createGrpcTransport({ baseUrl: served.url });
   const auth = createClient(Auth, transport);
-  for (const name of ['root', 'ann', 'eve']) await auth.userAdd({ name, password: name });
+  // The cheapest hash that the server accepts. Its own would cost 50 ms here, and again at each login.
+  for (const name of ['root', 'ann', 'eve'])
+    await auth.userAdd({ name, hashedPassword: base64(hashSync(name, 4)) });
   await auth.userGrantRole({ user: 'root', role: 'root' });
   await auth.roleAdd({ name: 'letters' });
   const perm = { permType: Permission_Type.READWRITE, key: bytes('a'), rangeEnd: bytes('d') };

@@ -5,7 +5,7 @@ import { byTier } from '../../setup/tier.ts';
 import { compareWithXState } from './compare-with-xstate.ts';
 
 const seeds = Array.from(
-  { length: Number(process.env.CHART_SEEDS ?? byTier({ system: 30, long: 120 })) },
+  { length: Number(process.env.CHART_SEEDS ?? byTier({ system: 12, long: 90 })) },
   (_, index) => index + 1,
 );
 

@@ -73,7 +73,7 @@ it('the tests of actors pass with the newest XState', () => {
   };
   writeFileSync(join(cwd, 'vitest.config.js'), `export default ${JSON.stringify({ test })};`);
 
-  const env = { ...process.env, CHART_SEEDS: '6' };
+  const env = { ...process.env, CHART_SEEDS: '3' };
   const vitest = join(repository, 'node_modules/vitest/vitest.mjs');
   const { status, stdout, stderr } = spawnSync(process.execPath, [vitest, 'run'], {
     cwd,

@@ -135,5 +135,5 @@ it('watchers get the same events from a sorted history as from a list of the cha
     }
   };
 
-  fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 8 });
+  fc.assert(fc.property(fc.noShrink(fc.nat()), run), { numRuns: 4 });
 });

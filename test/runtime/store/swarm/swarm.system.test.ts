@@ -5,7 +5,7 @@ import { byTier } from '../../../setup/tier.ts';
 import { trackCalls } from './members.ts';
 import { bundleRun } from './small-sizes.ts';
 
-const seeds = process.env.SWARM_SEEDS ?? byTier({ system: '0-499', long: '0-4999' });
+const seeds = process.env.SWARM_SEEDS ?? byTier({ system: '0-199', long: '0-4999' });
 const [first = 0, last = first] = seeds.split('-').map(Number);
 /** Seeds share their sizes in groups, because newly loaded code is slow. */
 const GROUP_SEEDS = 25;

@@ -11,7 +11,10 @@ import { environmentOf } from '../../../runtime/node/data-directory/member-parts
 import { openTable } from '../../../runtime/tables/table.ts';
 import { ShardScan } from '../../../runtime/tables/table-scan.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
 import { LibraryCluster, newFile } from './library-cluster.ts';
+
+skipIdleTime();
 
 /** A table by hash has several shards. */
 async function countersOn(host: RaftHost) {

@@ -18,8 +18,11 @@ import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { bank, CLIENT_SECRET, LibraryCluster, newCounter, newFile } from './library-cluster.ts';
+
+skipIdleTime();
 
 const TABLES = { orders: 'range', carts: 'hash' } as const;
 const tableOf = (host: RaftHost, name: keyof typeof TABLES) =>

@@ -13,8 +13,11 @@ import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { LibraryCluster, newFile } from './library-cluster.ts';
+
+skipIdleTime();
 
 const ordersOf = (host: RaftHost) => whenPossible(() => openTable(host, 'orders', { splitBy: 'range' }));
 

@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { defineMachine, map } from '../../../runtime/member/machines/define-machine.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
-import { type OpenHostOptions, openHost } from '../../../runtime/node/open/hosts/open-host.ts';
-import { type OpenNodeOptions, openNode } from '../../../runtime/node/open/open-node.ts';
+import { type OpenHostOptions, openHostIn } from '../../../runtime/node/open/hosts/open-host.ts';
+import { type OpenNodeOptions, openNodeIn } from '../../../runtime/node/open/open-node.ts';
 import type { StateMachine } from '../../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
+import { quickEnvironment } from '../../runtime/node/system/quick-environment.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 
 export const ADMIN_SECRET = 'for operators';
@@ -87,13 +88,13 @@ export class LibraryCluster {
   }
 
   async node(id: string, options: Partial<OpenNodeOptions> = {}) {
-    const node = await openNode({ ...this.#optionsOf(id), ...options });
+    const node = await openNodeIn(quickEnvironment, { ...this.#optionsOf(id), ...options });
     onTestFinished(() => node.stop());
     return node;
   }
 
   async host(id: string, options: Partial<OpenHostOptions> = {}) {
-    const host = await openHost({ ...this.#optionsOf(id), ...options });
+    const host = await openHostIn(quickEnvironment, { ...this.#optionsOf(id), ...options });
     onTestFinished(() => host.close());
     return host;
   }

@@ -16,8 +16,11 @@ import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { LibraryCluster, newFile } from './library-cluster.ts';
+
+skipIdleTime();
 
 const ordersOf = (host: RaftHost) =>
   whenPossible(() => openTable<string>(host, 'orders', { splitBy: 'range' }));

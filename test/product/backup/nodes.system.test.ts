@@ -10,8 +10,11 @@ import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { restoreBackup } from '../../../runtime/node/backup/restore-backup.ts';
 import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { bank, LibraryCluster, newCounter, newFile } from './library-cluster.ts';
+
+skipIdleTime();
 
 const withCounter = () => ({ stateMachine: newCounter() });
 const countOf = async (node: RaftNode) =>

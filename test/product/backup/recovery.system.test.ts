@@ -15,8 +15,11 @@ import { dropTable } from '../../../runtime/tables/drop-table.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { LibraryCluster, newFile } from './library-cluster.ts';
+
+skipIdleTime();
 
 const ordersOf = (host: RaftHost) => whenPossible(() => openTable(host, 'orders', { splitBy: 'range' }));
 const mapOf = async (host: RaftHost, group: string) =>

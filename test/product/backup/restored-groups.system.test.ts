@@ -7,7 +7,10 @@ import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
+import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
 import { LibraryCluster, newFile } from './library-cluster.ts';
+
+skipIdleTime();
 
 const onlyGroups = { machines: undefined, clients: undefined, joinExisting: false } as never;
 const pay = (store: Parameters<typeof openMap>[0]) =>

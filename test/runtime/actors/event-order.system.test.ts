@@ -5,6 +5,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { openActors } from '../../../runtime/entry-points/actors.ts';
 import { Deployment } from '../contracts/access-paths.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 const MAX_OPEN_CALLS = 20;
 

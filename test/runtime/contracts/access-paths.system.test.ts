@@ -1,4 +1,5 @@
 import { beforeAll, describe } from 'vitest';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
 import { ACCESS_PATHS, type AccessPath, Deployment } from './access-paths.ts';
 import { describeCallers } from './callers.contract.ts';
 import { describeData } from './data.contract.ts';
@@ -20,6 +21,8 @@ function shared(accessPath: AccessPath): () => Deployment {
 }
 
 describe.each(ACCESS_PATHS)('on a %s', (accessPath) => {
+  // A thread has a clock of its own.
+  if (accessPath !== 'thread') skipIdleTime();
   describe('in a healthy cluster', () => {
     const deployment = shared(accessPath);
     describeLocks(deployment);
@@ -32,4 +35,7 @@ describe.each(ACCESS_PATHS)('on a %s', (accessPath) => {
 });
 
 describeWriteTable();
-describe.each([...ACCESS_PATHS, 'client of hosts'] as const)('on a %s', describeWrites);
+describe.each([...ACCESS_PATHS, 'client of hosts'] as const)('on a %s', (accessPath) => {
+  if (accessPath !== 'thread') skipIdleTime();
+  describeWrites(accessPath);
+});

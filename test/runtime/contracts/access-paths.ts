@@ -6,9 +6,9 @@ import { actorStore } from '../../../runtime/actors/store.ts';
 import type { Locks } from '../../../runtime/calls/locks/locks.ts';
 import type { NodeWithStore } from '../../../runtime/calls/maps/shared-map.ts';
 import type { NamedJobOptions } from '../../../runtime/calls/named-job.ts';
-import { connect } from '../../../runtime/node/clients/connect.ts';
-import { openHost } from '../../../runtime/node/open/hosts/open-host.ts';
-import { openNode } from '../../../runtime/node/open/open-node.ts';
+import { connectIn } from '../../../runtime/node/clients/connect.ts';
+import { openHostIn } from '../../../runtime/node/open/hosts/open-host.ts';
+import { openNodeIn } from '../../../runtime/node/open/open-node.ts';
 import { openNodeWith } from '../../../runtime/node/thread/open-node-in-thread.ts';
 import type { OpenedNode } from '../../../runtime/node/thread/opened-node.ts';
 import type { LeaderJob } from '../../../runtime/raft/leadership/leader-jobs.ts';
@@ -17,6 +17,7 @@ import { repository } from '../../../tools/build/repository.ts';
 import { eventually, HUNG_MS } from '../../product/server/eventually.ts';
 import { type AtEnd, newDirectory } from '../../setup/new-directory.ts';
 import { inventory } from '../member/machines/inventory.ts';
+import { quickEnvironment } from '../node/system/quick-environment.ts';
 import { NODE_THREAD } from '../node/thread/thread-nodes.ts';
 import { echoMachine } from './echo-machine.ts';
 
@@ -120,9 +121,10 @@ export class Deployment {
       quotaBytes: QUOTA_BYTES,
       onProblem: () => {},
     };
-    if (this.accessPath === 'host' || this.accessPath === 'client of hosts') return openHost(options);
+    if (this.accessPath === 'host' || this.accessPath === 'client of hosts')
+      return openHostIn(quickEnvironment, options);
     if (this.accessPath !== 'thread' || id !== 'n1')
-      return openNode({ ...options, stateMachine: echoMachine() });
+      return openNodeIn(quickEnvironment, { ...options, stateMachine: echoMachine() });
     return openNodeWith(pathToFileURL(NODE_THREAD), {
       ...options,
       machines: [compiled('test/runtime/member/machines/inventory.js'), compiled('runtime/actors/store.js')],
@@ -132,7 +134,7 @@ export class Deployment {
 
   #connect(): Process {
     const endpoints = IDS.map((id) => this.#addressOf(id, 'clients'));
-    return connect({ id: 'n1', endpoints, requestTimeoutMs: HUNG_MS });
+    return connectIn(quickEnvironment, { id: 'n1', endpoints, requestTimeoutMs: HUNG_MS });
   }
 
   #addressOf(id: string, port: 'peers' | 'clients'): string {

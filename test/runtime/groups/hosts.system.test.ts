@@ -6,7 +6,10 @@ import type { RaftNode } from '../../../runtime/member/raft-node.ts';
 import { hostMetrics } from '../../../runtime/node/metrics/host-metrics.ts';
 import { eventually } from '../../product/server/eventually.ts';
 import { Journal, proposeOnce, proposeText, readText } from '../../product/server/opened-nodes.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
 import { OpenedHosts } from './opened-hosts.ts';
+
+skipIdleTime();
 
 const first = (nodes: readonly RaftNode[]) => nodes[0] as RaftNode;
 

@@ -12,7 +12,10 @@ import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.t
 import { removeHost, retireHost } from '../../../runtime/tables/host-operations.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { LibraryCluster, newCounter, newFile } from '../../product/backup/library-cluster.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
 import { whenPossible } from './opened-hosts.ts';
+
+skipIdleTime();
 
 const onlyGroups = { machines: undefined, clients: undefined } as never;
 const write = (group: RaftNode) => whenPossible(() => openMap(group, 'orders').set('1', 'paid'));

@@ -7,11 +7,12 @@ import { beforeAll, expect, onTestFinished } from 'vitest';
 import type { NodeId } from '../../../generated/vocabulary.ts';
 import type { OpenGroupOptions, RaftHost } from '../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import { type OpenHostOptions, openHost } from '../../../runtime/node/open/hosts/open-host.ts';
+import { type OpenHostOptions, openHostIn } from '../../../runtime/node/open/hosts/open-host.ts';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import type { TableOptions } from '../../../runtime/tables/create-table.ts';
 import { openTable, type Table } from '../../../runtime/tables/table.ts';
 import { Journal } from '../../product/server/opened-nodes.ts';
+import { quickEnvironment } from '../node/system/quick-environment.ts';
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 /** Opened by `join`. */
@@ -118,7 +119,7 @@ export class OpenedHosts {
     peers = this.#peers,
     options: Partial<OpenHostOptions> = {},
   ): Promise<RaftHost> {
-    const host = await openHost({
+    const host = await openHostIn(quickEnvironment, {
       id: name,
       joinExisting: name === JOINING,
       peers,

@@ -10,7 +10,10 @@ import { TimersOfChart } from '../../../runtime/raft/effects/timers-of-chart.ts'
 import { eventually } from '../../product/server/eventually.ts';
 import { Journal, proposeText } from '../../product/server/opened-nodes.ts';
 import { settled } from '../../spec/paper/settled-leader.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
 import { OpenedHosts } from './opened-hosts.ts';
+
+skipIdleTime();
 
 describe('a quiesced clock', () => {
   it('keeps the remaining time of each timer, and wakes when it is used', () => {

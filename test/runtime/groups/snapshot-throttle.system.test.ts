@@ -6,7 +6,10 @@ import { absentMachine } from '../../../runtime/raft/absent-machine.ts';
 import { put } from '../../../runtime/store/build-requests.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { eventually } from '../../product/server/eventually.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
 import { OpenedHosts } from './opened-hosts.ts';
+
+skipIdleTime();
 
 const piece = { offset: 0, done: false };
 const nextPiece = { offset: 4096, done: false };

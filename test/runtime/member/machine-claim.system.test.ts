@@ -3,13 +3,16 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../runtime/member/raft-node.ts';
-import { openHost } from '../../../runtime/node/open/hosts/open-host.ts';
-import { openNode } from '../../../runtime/node/open/open-node.ts';
+import { openHostIn } from '../../../runtime/node/open/hosts/open-host.ts';
+import { openNodeIn } from '../../../runtime/node/open/open-node.ts';
 import { openSession } from '../../../runtime/raft/sessions/client-session.ts';
 import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
 import type { StateMachine } from '../../../runtime/raft/state-machine.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
+import { quickEnvironment, skipIdleTime } from '../node/system/quick-environment.ts';
 import { bytesOf, textOf } from '../raft/node-cluster.ts';
+
+skipIdleTime();
 
 function counter(parse: (snapshot: string) => number = Number, format: (count: number) => string = String) {
   let count = 0;
@@ -37,14 +40,19 @@ function counter(parse: (snapshot: string) => number = Number, format: (count: n
 }
 
 async function open(dataDir: string, stateMachine?: StateMachine) {
-  const node = await openNode({ dataDir, ...(stateMachine && { stateMachine }) });
+  const node = await openNodeIn(quickEnvironment, { dataDir, ...(stateMachine && { stateMachine }) });
   onTestFinished(() => node.stop());
   return node;
 }
 
 async function newHost() {
   const peers = { h1: '127.0.0.1:0' };
-  const host = await openHost({ id: 'h1', dataDir: newDirectory(), clusterToken: 'test', peers });
+  const host = await openHostIn(quickEnvironment, {
+    id: 'h1',
+    dataDir: newDirectory(),
+    clusterToken: 'test',
+    peers,
+  });
   onTestFinished(() => host.close());
   return host;
 }

@@ -20,6 +20,9 @@ import { addMigration, planMove } from '../../../runtime/tables/table-record.ts'
 import { type TablesStatus, tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { eventually, pollPause } from '../../product/server/eventually.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 const options = { splitBy: 'range' } as const;
 

@@ -10,6 +10,9 @@ import { HostTables } from '../../../runtime/tables/host-tables.ts';
 import { openTable, type Table } from '../../../runtime/tables/table.ts';
 import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 const MEBIBYTE = 2 ** 20;
 const noSpace = { name: 'NoSpaceError', outcome: 'refused', message: expect.stringContaining('host h1') };

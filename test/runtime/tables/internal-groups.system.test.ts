@@ -18,6 +18,9 @@ import { tablesStatus } from '../../../runtime/tables/tables-status.ts';
 import { OpenedHosts, whenPossible } from '../groups/opened-hosts.ts';
 import { VirtualHosts } from '../groups/virtual-hosts.ts';
 import { inventory } from '../member/machines/inventory.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 const FOUNDERS = ['h1', 'h2', 'h3'] as const;
 const SHARD = `${SHARD_GROUP_PREFIX}1`;

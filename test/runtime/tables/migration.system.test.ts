@@ -14,7 +14,10 @@ import { changeIf, initializeShard, rowKey, watchState } from '../../../runtime/
 import { includes } from '../../../runtime/tables/table-record.ts';
 import { eventually } from '../../product/server/eventually.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
 import { leading, migrationOf, places, rowsIn, stateOf, write } from './migrated-shards.ts';
+
+skipIdleTime();
 
 function replacingChange(real: MemberStore, change: MemberStore['change']): MemberStore {
   return replacing(real, { change });

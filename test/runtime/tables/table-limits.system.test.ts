@@ -6,6 +6,9 @@ import type { MemberStore } from '../../../runtime/member/member-store.ts';
 import type { ByteString } from '../../../runtime/store/byte-string.ts';
 import { readState } from '../../../runtime/tables/shard-state.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 const sharedHosts = OpenedHosts.forFile();
 

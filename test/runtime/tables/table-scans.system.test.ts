@@ -6,6 +6,9 @@ import { KeyValueStore } from '../../../runtime/store/key-value-store.ts';
 import type { EntriesOptions, TableData } from '../../../runtime/tables/table-data.ts';
 import { anyScan, expectedKeys, KEYS } from '../calls/maps/scan-model.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 async function keysOf(table: TableData<string>, options: EntriesOptions = {}): Promise<string[]> {
   const keys: string[] = [];

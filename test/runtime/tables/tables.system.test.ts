@@ -6,6 +6,9 @@ import { StorageFailedError } from '../../../runtime/raft/storage/storage-errors
 import { openTable, type Table } from '../../../runtime/tables/table.ts';
 import { eventually } from '../../product/server/eventually.ts';
 import { OpenedHosts } from '../groups/opened-hosts.ts';
+import { skipIdleTime } from '../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const list: Item[] = [];

@@ -19,6 +19,9 @@ import { addMigration, planMove, type TableRecord } from '../../../../runtime/ta
 import { tablesStatus } from '../../../../runtime/tables/tables-status.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
 import { OpenedHosts, whenPossible } from '../../groups/opened-hosts.ts';
+import { skipIdleTime } from '../system/quick-environment.ts';
+
+skipIdleTime();
 
 const sharedHosts = OpenedHosts.forFile();
 const byRange = { splitBy: 'range', keepTogether: '/' } as const;

@@ -4,7 +4,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { forStore } from '../../../../runtime/calls/store-prefix.ts';
 import { encode } from '../../../../runtime/calls/stored-values.ts';
 import {
-  connect,
   openMachine,
   openMap,
   openTable,
@@ -14,6 +13,7 @@ import type { RaftHost } from '../../../../runtime/groups/raft-host.ts';
 import { restoreTable } from '../../../../runtime/node/backup/restore-table.ts';
 import { TableRelay } from '../../../../runtime/node/client-port/table-relay.ts';
 import type { ClusterLink } from '../../../../runtime/node/clients/cluster-link.ts';
+import { connectIn } from '../../../../runtime/node/clients/connect.ts';
 import { RemoteTable } from '../../../../runtime/node/clients/remote-table.ts';
 import { hostMetrics } from '../../../../runtime/node/metrics/host-metrics.ts';
 import { encodeCommand } from '../../../../runtime/raft/sessions/envelope.ts';
@@ -30,8 +30,11 @@ import { openTable as openHostTable } from '../../../../runtime/tables/table.ts'
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { HUNG_MS } from '../../../product/server/eventually.ts';
 import { OpenedHosts, whenPossible } from '../../groups/opened-hosts.ts';
+import { quickEnvironment, skipIdleTime } from '../system/quick-environment.ts';
 import { collect, counter } from './client-cluster.ts';
 import { mutated } from './mutated-bytes.ts';
+
+skipIdleTime();
 
 const NAMES = ['h1', 'h2', 'h3'] as const;
 
@@ -42,7 +45,7 @@ async function hostsWithClient() {
   await Promise.all(
     NAMES.map((name, at) => hosts.start(name, undefined, { clients: { listen: endpoints[at] ?? '' } })),
   );
-  const client = connect({ endpoints, requestTimeoutMs: HUNG_MS });
+  const client = connectIn(quickEnvironment, { endpoints, requestTimeoutMs: HUNG_MS });
   onTestFinished(() => client.close());
   return { hosts, client };
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
-import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { openNodeIn } from '../../../../runtime/node/open/open-node.ts';
 import type { NodeProblem } from '../../../../runtime/raft/node-problem.ts';
 import type { RaftNodeOptions } from '../../../../runtime/raft/raft-node-options.ts';
 import { openSession } from '../../../../runtime/raft/sessions/client-session.ts';
@@ -15,7 +15,10 @@ import type { StateMachine } from '../../../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
+import { quickEnvironment, skipIdleTime } from '../../node/system/quick-environment.ts';
 import { bytesOf, NodeCluster, textOf } from '../node-cluster.ts';
+
+skipIdleTime();
 
 /** Accepts any command and any snapshot, so it cannot notice a mistake itself. */
 function recorder() {
@@ -56,7 +59,7 @@ async function directory() {
   const peers = { n1: `127.0.0.1:${await freePortRun(1)}` };
   const open = async (kind: keyof typeof kinds) => {
     const stateMachine = kinds[kind].machine();
-    const node = await openNode({
+    const node = await openNodeIn(quickEnvironment, {
       id: 'n1',
       dataDir,
       clusterToken: 'test',

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
-import { openNode } from '../../../../runtime/node/open/open-node.ts';
+import { openNodeIn } from '../../../../runtime/node/open/open-node.ts';
 import type { StateMachine } from '../../../../runtime/raft/state-machine.ts';
 import { freePortRun } from '../../../../runtime/server/command-line/start/cluster-ports.ts';
 import { saveDirectory } from '../../../../runtime/server/snapshot-files/saved-directory.ts';
@@ -13,6 +13,9 @@ import { byteString } from '../../../../runtime/store/byte-string.ts';
 import { KeyValueMachine } from '../../../../runtime/store/key-value-machine.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
+import { quickEnvironment, skipIdleTime } from '../../node/system/quick-environment.ts';
+
+skipIdleTime();
 
 let directory: string;
 let dataDir: string;
@@ -26,7 +29,13 @@ beforeEach(() => {
 async function open(stateMachine: StateMachine, voters = ['n1']): Promise<RaftNode> {
   const port = await freePortRun(voters.length);
   const peers = Object.fromEntries(voters.map((name, at) => [name, `127.0.0.1:${port + at}`]));
-  const node = await openNode({ id: 'n1', dataDir, clusterToken: 'saved', peers, stateMachine });
+  const node = await openNodeIn(quickEnvironment, {
+    id: 'n1',
+    dataDir,
+    clusterToken: 'saved',
+    peers,
+    stateMachine,
+  });
   onTestFinished(() => node.stop());
   return node;
 }

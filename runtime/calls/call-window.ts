@@ -123,11 +123,6 @@ export class CallWindows {
     return window as CallWindow<Item, Result>;
   }
 
-  /** Whether a request that passes the windows leaves each pending call its place in `maxOpenRequests`. */
-  get hasRoom(): boolean {
-    return this.#count < (this.#limits.maxOpenRequests ?? MAX_OPEN_BYTES / OVERHEAD_BYTES);
-  }
-
   get requestTimeoutMs(): number {
     return this.#limits.requestTimeoutMs ?? defaultRequestLimits.requestTimeoutMs;
   }
@@ -142,8 +137,9 @@ export class CallWindows {
 
   /** @internal Counts a call, or returns the reason to reject it. */
   admit(bytes: number): QueueFullError | null {
+    const maxCount = this.#limits.maxOpenRequests ?? MAX_OPEN_BYTES / OVERHEAD_BYTES;
     const maxBytes = this.#limits.maxOpenBytes ?? MAX_OPEN_BYTES - this.#count * OVERHEAD_BYTES;
-    if (this.hasRoom && this.#bytes + bytes <= maxBytes) {
+    if (this.#count < maxCount && this.#bytes + bytes <= maxBytes) {
       this.#count += 1;
       this.#bytes += bytes;
       return null;

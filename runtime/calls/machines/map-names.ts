@@ -10,7 +10,7 @@ import { decodePlain } from './plain-json.ts';
 /** The query for the names of a machine's maps. It cannot clash, because full names contain a dot. */
 export const MAPS_QUERY = keyOfText('raftchart/maps');
 
-/** Asks for a machine's map names. Undefined in an outage, or if the member runs the previous release. */
+/** Asks for a machine's map names. Undefined in an outage. */
 export async function askForMaps(
   store: { read(query: CallRequest): Promise<KvResult> },
   machine: string,

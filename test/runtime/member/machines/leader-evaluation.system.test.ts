@@ -12,7 +12,7 @@ import { call, put, range } from '../../../../runtime/store/build-requests.ts';
 import { encodeRequest } from '../../../../runtime/store/request-encoding.ts';
 import { bytesOf } from '../../raft/node-cluster.ts';
 import { MachineCluster } from './machine-cluster.ts';
-import { refuseBatches } from './refuse-batches.ts';
+import { sendCallsAlone } from './send-calls-alone.ts';
 
 const MEBIBYTE = 2 ** 20;
 
@@ -59,7 +59,7 @@ async function start(options: Partial<RaftNodeOptions> = {}) {
 
 describe('pending changes', () => {
   it('are seen by later commands, also in ranges and sizes, before any of them is committed', async () => {
-    refuseBatches();
+    sendCallsAlone();
     const { cluster, on } = await start();
     const { add, take } = on('n1').commands;
     await cluster.until(add('b'));
@@ -75,6 +75,7 @@ describe('pending changes', () => {
   });
 
   it('are limited in bytes, however small the calls are', async () => {
+    sendCallsAlone();
     const { cluster, on } = await start();
     cluster.isLost = ({ to }) => to === 'n1';
 

@@ -65,8 +65,8 @@ const BEING_RESTORED = ', which was being restored';
 
 export const NO_CUT =
   'The groups and shards in this backup are not from one moment, so it may have a write and lack an earlier ' +
-  'one. That happens while a host runs the previous release, is overloaded or short of memory, or creates ' +
-  'groups all the time.';
+  'one. That happens while a host is overloaded or short of memory, or creates groups all the time, or if ' +
+  'an old release has written the file.';
 
 /** What a new backup says if it lacks a group; null if it lacks none. */
 export function lackedGroupsText(file: string, { missing }: BackupContents): string | null {

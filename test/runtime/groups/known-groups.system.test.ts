@@ -278,3 +278,20 @@ it.each([
 
   await expect.poll(() => namesOn(again)).toEqual(['audit']);
 });
+
+// Earlier releases have kept no records.
+it('a group that was moved before it had records, and has been closed since, is not overlooked', async () => {
+  const { cluster, start, a, b, c } = await threeHosts();
+  const options = { members: ['a', 'b'], priorities: { a: 1 } };
+  const [audit] = await Promise.all([a.openGroup('audit', options), b.openGroup('audit', options)]);
+  await expect.poll(() => audit.status().leaderId).toBe('a');
+  await whenPossible(() => audit.reconfigure([{ kind: 'remove', id: 'b' }]));
+  await b.removeGroup('audit');
+  await Promise.all([a, b, c].map((host) => host.close()));
+  for (const { id } of [a, b, c]) rmSync(join(cluster.dataDirOf(id), 'groups.log'));
+
+  const [, again] = await Promise.all([start('a'), start('b'), start('c')]);
+
+  const { missing } = await whenPossible(() => backUp(again, newFile(), { allowMissing: true }));
+  expect(missing).toEqual(['the group "audit"']);
+});

@@ -5,8 +5,8 @@ import type { BackupSink } from '../backup/backup-file.ts';
 export type AdminRequest =
   /** With `atLeader`, another member rejects, because only the leader knows how far the followers are. */
   | { readonly command: 'status'; readonly atLeader: boolean }
-  /** The previous release lacks `checksGroups`, and so takes every file that it gets for complete. */
-  | { readonly command: 'backup'; readonly allowMissing: boolean | undefined; readonly checksGroups?: true }
+  /** @compat 0.6.0 It sends no backup that lacks a group, unless the request has `checksGroups`. */
+  | { readonly command: 'backup'; readonly checksGroups: true }
   | { readonly command: 'list' }
   | ({ readonly command: 'actors' } & ActorStoreCall)
   | ({ readonly command: 'get' } & EntriesRequest)

@@ -268,7 +268,7 @@ it('a member ends a backup that was cancelled', async () => {
 
   const backup = runAdminCommand(
     { member } as AdminTarget,
-    { command: 'backup', allowMissing: false },
+    { command: 'backup', checksGroups: true },
     output,
   );
 

@@ -10,6 +10,7 @@ import { HostMonitor } from '../../../runtime/tables/planner/host-monitor.ts';
 
 const report: HostReport = {
   usedBytes: 7,
+  isFull: false,
   quotaBytes: null,
   replicas: [],
   groups: [],

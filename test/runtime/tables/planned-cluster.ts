@@ -177,6 +177,7 @@ export class PlannedCluster {
     const usedBytes = replicas.reduce((sum, { bytes }) => sum + bytes, 0);
     const groups = this.groups.get(host) ?? [];
     const shared = { lastLogIndex: 0, voters: [], oldVoters: [] };
-    return { usedBytes, quotaBytes: this.quotas.get(host) ?? null, replicas, groups, shared, problems: {} };
+    const quotaBytes = this.quotas.get(host) ?? null;
+    return { usedBytes, quotaBytes, isFull: false, replicas, groups, shared, problems: {} };
   }
 }

@@ -163,7 +163,7 @@ const actions = {
     const download = (sink: BackupSink) => {
       const chunk: BackupSink = (bytes, offset) =>
         sink(bytes, offset).then(() => show(`${step}: ${bytesText(offset)}`));
-      const request = { command: 'backup', allowMissing: flags.allowMissing, checksGroups: true } as const;
+      const request = { command: 'backup', checksGroups: true } as const;
       return Promise.race([ask(flags, request, { progress: onStep, chunk }), interrupted]);
     };
     const contents = await saveBackup(systemEnvironment, file, download, { onProgress });

@@ -28,17 +28,17 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
   readonly member: string;
   /** The version of the package that it runs. */
   readonly raftchartVersion: string;
-  /** The one that the member uses, and the highest that it supports. The previous release omits them. */
-  readonly clusterVersion?: { readonly current: number; readonly supported: number };
+  /** The one that the member uses, and the highest that it supports. */
+  readonly clusterVersion: { readonly current: number; readonly supported: number };
   /** Null until the member knows it. */
-  readonly history?: History | null;
+  readonly history: History | null;
   /** On hosts, the next four fields describe the group of locks, maps and typed machines. */
   readonly leader: string | null;
   readonly term: number;
   readonly storeBytes: number;
   /** Only with a state machine on disk: its saved size on the member that has responded. */
   readonly machineBytes?: number | undefined;
-  /** The machine version that is active. Hosts and the previous release omit it, here and in `members`. */
+  /** The machine version that is active. Hosts omit it, here and in `members`. */
   readonly machineVersion?: number;
   readonly members: readonly {
     readonly id: string;
@@ -52,6 +52,8 @@ export interface AdminStatus extends Partial<Pick<TablesStatus, 'hosts' | 'table
   }[];
   readonly problems: readonly string[];
 }
+
+type GroupStatus = Omit<AdminStatus, 'clusterVersion' | 'history'>;
 
 export async function adminStatus(target: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
   const { transport } = target;
@@ -75,7 +77,7 @@ const fallbackProblem = ({ from, to }: PlaintextFallback) =>
   `${from} has a TLS secret, but talks to ${to} without TLS: ${to} has another secret, or none. ` +
   'Restart the one that differs with the tls.secret of the others. Keep trustNetwork until then.';
 
-async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolean): Promise<AdminStatus> {
+async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolean): Promise<GroupStatus> {
   const node = member instanceof RaftHost ? await member.sharedNode() : member;
   if (atLeader && node.status().leaderId !== node.id) throw new NotLeaderError('it is not the leader');
   const ofStore = [...(node.isStoreFull ? [FULL] : []), ...actorProblems(node)];
@@ -104,7 +106,7 @@ async function groupStatus({ member, rejections }: AdminTarget, atLeader: boolea
 const FULL =
   'Maps and typed machines are at their quota, and refuse new data. Delete keys, or raise quotaBytes.';
 
-function statusOf(node: RaftNode, wasConnected = (_id: string) => true): Omit<AdminStatus, 'problems'> {
+function statusOf(node: RaftNode, wasConnected = (_id: string) => true): Omit<GroupStatus, 'problems'> {
   const { leaderId, currentTerm, configuration, followers, lastLogIndex, raftchartVersion, machineBytes } =
     node.status();
   const leads = leaderId === node.id;
@@ -133,7 +135,7 @@ function statusOf(node: RaftNode, wasConnected = (_id: string) => true): Omit<Ad
 }
 
 function memberProblems(
-  { member, leader, members }: Omit<AdminStatus, 'problems'>,
+  { member, leader, members }: Omit<GroupStatus, 'problems'>,
   health: ReadonlyMap<string, HealthProblem | null>,
   rejections: AdminTarget['rejections'],
   awaitedFounders: readonly string[] | undefined,

@@ -107,7 +107,7 @@ export class Ledger {
   backUp(machine: SiteMachine): Promise<boolean> {
     const { world, environment } = this.#program;
     const download = (chunk: BackupSink) =>
-      this.ask([machine], { command: 'backup', allowMissing: false }, chunk);
+      this.ask([machine], { command: 'backup', checksGroups: true }, chunk);
     const job = this.#lastJob.then(async () => {
       const outcome = await this.#program.call('back up', () => saveBackup(environment, NIGHTLY, download));
       if (typeof outcome === 'string') return false;

@@ -235,7 +235,7 @@ class ClientsTest implements TortureTest<unknown> {
       withRetries(() => {
         this.#rollBack = this.#history.beginBackup();
         return replaceBackup(systemEnvironment, run.path(BACKUP_FILE), (chunk) =>
-          askCluster(admin, { command: 'backup', allowMissing: false }, { chunk }),
+          askCluster(admin, { command: 'backup', checksGroups: true }, { chunk }),
         );
       }, 'a backup'),
     );

@@ -1,6 +1,6 @@
 /**
  * The `set`, `delete` and `compareAndSet` of maps and tables. Those that have waited for one key share a
- * command, of a form that members of all releases accept.
+ * command, of a form that members accept from clients.
  */
 
 import { defined } from '../base/assert.ts';

@@ -25,9 +25,6 @@ export const MAX_TTL_MS = 24 * 60 * 60 * 1000;
 /**
  * The start of a shared request's name. It sorts after the digits with which the names of exclusive requests
  * begin, so each mode has a key range.
- *
- * Shared requests need no cluster version. A release without them makes only exclusive requests, and those
- * wait for every older key below the prefix of the lock, whatever its mode.
  */
 const SHARED = 'shared-';
 const REQUEST_NAME = /^(shared-)?\d{1,16}\.\d{1,16}(\.[\w-]{12})?$/;

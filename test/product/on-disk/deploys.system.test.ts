@@ -92,7 +92,7 @@ it('rows made from the clock and an edited constant are on all members after a r
   for (const node of nodes) expect(await read(node, sql`SELECT * FROM payments`)).toEqual(acknowledged);
 });
 
-it('a cluster moves from the old example as the changelog says, and a shortcut loses nothing', async () => {
+it('a cluster moves from the old example through a backup, and a shortcut loses nothing', async () => {
   const old = await importOldExample();
   const bank2 = { ...old.bank, schema: 'CREATE VIEW pairs AS SELECT a.name FROM accounts a, accounts b' };
   const [folder, moved, peers] = [newDirectory(), newDirectory(), await freePeers(IDS)];

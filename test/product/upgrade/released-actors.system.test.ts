@@ -1,4 +1,4 @@
-/** The actors of earlier releases go on, also beside senders and workers of the previous one. */
+/** The actors of earlier releases go on, also beside senders and workers of the last one. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts'
 import { defineMachine, map } from '../../../runtime/member/machines/define-machine.ts';
 import { openNode } from '../../../runtime/node/open/open-node.ts';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
-import { DAY_MS, startCluster, startWorker } from '../../runtime/actors/opened-actors.ts';
+import { DAY_MS, startCluster, startClusterWith, startWorker } from '../../runtime/actors/opened-actors.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { ARCHIVES, passTimersOf, unpack } from '../../runtime/node/storage/released-data.ts';
 import { peersNamed } from '../../runtime/node/storage/released-peers.ts';
@@ -85,15 +85,21 @@ it.each(FORMATS)('the actors of format %i go on beside a released worker', async
  */
 const CHILD_WITHOUT_UID = join(import.meta.dirname, 'fixtures/child-without-uid.json');
 
+/** For each name, the maps of `actorStore` after 0.5.0 has started the actor `a` of a test. Never edit it. */
+const STORED_BY_0_5_0 = join(import.meta.dirname, 'fixtures/actors-of-0.5.0.json');
+
+const clusterOf050 = (name: string) =>
+  startClusterWith(JSON.parse(readFileSync(STORED_BY_0_5_0, 'utf8'))[name]);
+
 describe('with a child machine,', () => {
-  function newChart(id = 'trial', isNotePlain = false) {
+  function newChart(id = 'trial') {
     const seen = { notes: 0, mailers: [] as AnyActorRef[] };
     const on = { remind: { actions: ['note', 'mail', 'note', 'mail', 'note'] }, end: 'over' };
     const trial = createMachine(
       { initial: 'free', states: { free: { on, after: { [DAY_MS]: 'over' } }, over: { type: 'final' } } },
       {
         actions: {
-          note: isNotePlain ? () => seen.notes++ : async () => seen.notes++,
+          note: async () => seen.notes++,
           mail: async ({ self }) => seen.mailers.push(self),
         },
       },
@@ -136,17 +142,15 @@ describe('with a child machine,', () => {
     expect(await effectsOf(released.openActors, openActors)).toEqual(expected);
   });
 
-  it('a worker finishes, in order, the steps within which the previous release has run actions', async () => {
-    const cluster = await startCluster();
-    const [before, after] = [newChart('trial', true), newChart()];
-    const old = released.openActors(cluster, before.plan);
-    await old.start('a');
-    await old.send('a', { type: 'remind' });
+  // The actor has got `remind` while `note` was not async.
+  it('a worker finishes, in order, the steps within which 0.5.0 has run actions', async () => {
+    const { seen, plan } = newChart();
+    const plans = openActors(await clusterOf050('ranInStep'), plan);
 
-    const { errors } = startWorker(openActors(cluster, after.plan));
+    const { errors } = startWorker(plans);
 
-    await expect.poll(async () => (await old.metrics()).stored.tasks).toBe(0);
-    expect([after.seen.notes, after.seen.mailers.length, errors]).toEqual([3, 2, []]);
+    await expect.poll(async () => (await plans.metrics()).stored.tasks).toBe(0);
+    expect([seen.notes, seen.mailers.length, errors]).toEqual([3, 2, []]);
   });
 
   it.each(['timer', 'reply'])(
@@ -173,12 +177,12 @@ describe('with a child machine,', () => {
 });
 
 it('the children of invokes without names go on once these have the ids from the refusal', async () => {
-  const cluster = await startCluster();
+  // Its chart had the invokes `legal` and `finance`, in this order.
+  const cluster = await clusterOf050('invokesWithoutIds');
   const child = createMachine({ context: ({ input }) => ({ input }) });
   const orderWith = (...invoke: object[]) =>
     createMachine({ id: 'm', invoke } as never, { actors: { child } });
   const [legal, finance] = ['legal', 'finance'].map((input) => ({ src: 'child', input }));
-  await released.openActors(cluster, orderWith({ ...legal }, { ...finance })).start('a');
 
   const reordered = orderWith({ ...finance, id: '1.m' }, { ...legal, id: '0.m' });
   const { children } = await openActors(cluster, reordered as AnyStateMachine).send('a', { type: 'look' });
@@ -186,7 +190,7 @@ it('the children of invokes without names go on once these have the ids from the
   expect(children['1.m'].getSnapshot().context).toEqual({ input: 'finance' });
 });
 
-it('the older keys of an actor outlast the steps of the previous release, which knows the latest', async () => {
+it('both releases know all keys of an actor, whichever has stored them', async () => {
   const cluster = await startCluster();
   const add = { actions: assign({ count: ({ context }) => context.count + 1 }) };
   const account: AnyStateMachine = createMachine({ id: 'm', context: { count: 0 }, on: { add } } as never);
@@ -196,32 +200,29 @@ it('the older keys of an actor outlast the steps of the previous release, which 
     Array.from({ length: 150 }, (_, at) => next.send('a', { type: 'add' }, { key: `${at}` })),
   );
 
-  for (const key of ['149', 'new']) await old.send('a', { type: 'add' }, { key });
+  for (const key of ['0', '149', 'new']) await old.send('a', { type: 'add' }, { key });
 
-  for (const key of ['0', 'new'])
+  for (const key of ['0', '50', 'new'])
     expect((await next.send('a', { type: 'add' }, { key })).context.count).toBe(151);
 });
 
 // 0.4.0 has stored every finished child like one whose invoke has no systemId.
 it('a finished child that was stored without its systemId goes on', async () => {
-  const cluster = await startCluster();
+  const cluster = await clusterOf050('finishedChild');
   const child = createMachine({ initial: 'over', states: { over: { type: 'final' } } });
-  const orderWith = (more: object): AnyStateMachine =>
-    createMachine({ id: 'm', invoke: { src: 'child', ...more } } as never, { actors: { child } });
-  await released.openActors(cluster, orderWith({})).start('a');
+  const invoke = { src: 'child', systemId: 'own' };
+  const order: AnyStateMachine = createMachine({ id: 'm', invoke } as never, { actors: { child } });
 
-  const { children } = await openActors(cluster, orderWith({ systemId: 'own' })).send('a', { type: 'look' });
+  const { children } = await openActors(cluster, order).send('a', { type: 'look' });
 
   expect(children['0.m'].getSnapshot().status).toBe('done');
 });
 
-it.each([
-  ['the previous release', released.openActors, 'named'],
-  ['this release', openActors, 'inline'],
-])(
+it.each(['0.5.0', 'an inline child'])(
   'migrateData converts the output for a pending action of %s, once it has a name',
-  async (_, openSender, kind) => {
-    const cluster = await startCluster();
+  async (origin) => {
+    // The actor of 0.5.0 was started with `orderWith('old', 'quote')`.
+    const cluster = await (origin === '0.5.0' ? clusterOf050('pendingOutput') : startCluster());
     const billed: number[] = [];
     const quote = createMachine({ initial: 'over', states: { over: { type: 'final' } }, output: 5 });
     const orderWith = (state: string, src: unknown): AnyStateMachine => {
@@ -240,7 +241,7 @@ it.each([
         migrate: (stored) => ({ ...stored, renamed }),
         migrateData: (data, { kind, name }) => (kind === 'output' && name === 'quote' ? data * 100 : data),
       });
-    await openSender(cluster, orderWith('old', kind === 'named' ? 'quote' : quote)).start('a');
+    if (origin !== '0.5.0') await openActors(cluster, orderWith('old', quote)).start('a');
     const { worker, errors } = startWorker(deploy());
     await expect.poll(() => `${[...billed, ...errors]}`).not.toBe('');
     expect(`${errors[0]}`).toContain('renamed: { "xstate.done.actor.0.m.old": "<its name in actors>" }');
@@ -254,10 +255,9 @@ it.each([
   },
 );
 
-it('the first step of an actor of the previous release records the fields of its chart', async () => {
-  const cluster = await startCluster();
+it('the first step of an actor of 0.5.0 records the fields of its chart', async () => {
+  const cluster = await clusterOf050('dollars');
   const orderWith = (context: object): AnyStateMachine => createMachine({ id: 'm', context });
-  await released.openActors(cluster, orderWith({ dollars: 5 })).start('a');
 
   await openActors(cluster, orderWith({ dollars: 5 })).send('a', { type: 'look' });
 

@@ -3,6 +3,7 @@
 import { onTestFinished } from 'vitest';
 import { type AnyStateMachine, assign, fromPromise, setup } from 'xstate';
 import { type Actors, actorStore, type WorkerOptions } from '../../../runtime/entry-points/actors.ts';
+import { defineMachine, openMachine, type StateMap } from '../../../runtime/entry-points/raftchart.ts';
 import { type TestClusterOptions, testCluster } from '../../../runtime/node/testing/test-cluster.ts';
 
 export const DAY_MS = 86_400_000;
@@ -11,6 +12,22 @@ export async function startCluster(options: TestClusterOptions = {}) {
   // A busy machine makes any command slow, which is no problem here.
   const cluster = await testCluster({ size: 1, machines: [actorStore], onProblem() {}, ...options });
   onTestFinished(() => cluster.close());
+  return cluster;
+}
+
+type Maps = Record<string, Record<string, unknown>>;
+
+/** Starts a cluster whose `actorStore` has these entries in its maps. */
+export async function startClusterWith(stored: Maps) {
+  const fill = (state: Record<string, StateMap<unknown>>, maps: Maps) => {
+    for (const [name, entries] of Object.entries(maps))
+      for (const [key, value] of Object.entries(entries)) state[name]?.set(key, value);
+  };
+  const state = actorStore.state as Record<string, Map<string, unknown>>;
+  const filler = defineMachine({ name: 'raftchart-actors', state, commands: { fill } });
+  const cluster = await startCluster({ machines: [filler] });
+  await openMachine(cluster, filler).commands.fill(stored as never);
+  await cluster.restart('n1', { machines: [actorStore] });
   return cluster;
 }
 

@@ -4,11 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { assign, createMachine, fromPromise, sendParent, sendTo } from 'xstate';
-import { actorStore, openActors } from '../../../runtime/entry-points/actors.ts';
-import { defineMachine, openMachine, type StateMap } from '../../../runtime/entry-points/raftchart.ts';
-import { startCluster, startWorker } from './opened-actors.ts';
-
-type Maps = Record<string, Record<string, unknown>>;
+import { openActors } from '../../../runtime/entry-points/actors.ts';
+import { startClusterWith, startWorker } from './opened-actors.ts';
 
 const note = assign({ seen: ({ context, event }) => [...context.seen, event.output ?? event.type] });
 const notes: unknown[] = [];
@@ -53,23 +50,10 @@ const sample = createMachine(
   },
 );
 
-async function clusterWith(json: string) {
-  const fill = (state: Record<string, StateMap<unknown>>, maps: Maps) => {
-    for (const [name, entries] of Object.entries(maps))
-      for (const [key, value] of Object.entries(entries)) state[name]?.set(key, value);
-  };
-  const state = actorStore.state as Record<string, Map<string, unknown>>;
-  const filler = defineMachine({ name: 'raftchart-actors', state, commands: { fill } });
-  const cluster = await startCluster({ machines: [filler] });
-  await openMachine(cluster, filler).commands.fill(JSON.parse(json));
-  await cluster.restart('n1', { machines: [actorStore] });
-  return cluster;
-}
-
 const stored = readFileSync(join(import.meta.dirname, 'format-1.json'), 'utf8');
 
 it('an actor of format 1 continues with its values, history, child, timer, tasks, message and keys', async () => {
-  const actors = openActors(await clusterWith(stored), sample);
+  const actors = openActors(await startClusterWith(JSON.parse(stored)), sample);
 
   startWorker(actors);
   await actors.waitFor('a', ({ context }) => context.seen.length === 3);
@@ -83,7 +67,8 @@ it('an actor of format 1 continues with its values, history, child, timer, tasks
 });
 
 it('a later format is refused', async () => {
-  const actors = openActors(await clusterWith(stored.replaceAll('"[1,', '"[3,')), sample);
+  const later = JSON.parse(stored.replaceAll('"[1,', '"[3,'));
+  const actors = openActors(await startClusterWith(later), sample);
 
   await expect(actors.getSnapshot('a')).rejects.toThrow('it has format 3, and this process knows 2');
 });

@@ -136,6 +136,13 @@ const documentedRules: FileRule = ({ path, text }) => {
 const machinePath: FileRule = ({ text }) =>
   /(^|[\s'"`(])\/(work|home|root)\//.test(text) ? ['names a path of one machine'] : [];
 
+/** The changelog is about releases. A procedure that an error needs belongs in the manual. */
+const noChangelog: FileRule = ({ path, text }) => {
+  if (!/^(runtime|tools)\/.*\.(ts|mjs)$/.test(path)) return [];
+  const isNamed = text.includes('CHANGELOG') || /changelog/i.test(withoutComments(text));
+  return isNamed ? ['points at the changelog: give the step, or name a page in docs/'] : [];
+};
+
 const classTest = /\binstanceof (\w+)/g;
 
 /** Under Jest, values that Node's own modules make are not instances of the global classes. */
@@ -196,6 +203,7 @@ const rules = [
   noDeadlines,
   documentedRules,
   machinePath,
+  noChangelog,
 ];
 
 export function untidiness(file: SourceFile): readonly Violation[] {

@@ -1,8 +1,10 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { OLDEST_PEER_RELEASE } from '../../runtime/base/package-version.ts';
 import { repeatedNames, unexpectedAtTheRoot, untidiness } from './file-rules.ts';
 import { forbiddenImports, importCycles } from './import-table.ts';
+import { staleReleaseNames } from './release-names.ts';
 import { importsOf, repositoryFiles } from './source-file.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../..');
@@ -25,6 +27,12 @@ describe('the repository', () => {
 
   it('keeps the rules for files', () => {
     expect(texts.flatMap(untidiness)).toEqual([]);
+  });
+
+  it('has code for no older peer than OLDEST_PEER_RELEASE, and names that release', () => {
+    const code = repositoryFiles(root, /^(spec|runtime|tools|test)\/.*\.(tsx?|mjs|md|ya?ml|sh|service)$/);
+
+    expect(code.flatMap((file) => staleReleaseNames(file, OLDEST_PEER_RELEASE))).toEqual([]);
   });
 
   it('gives different tools different file names', () => {
@@ -103,11 +111,30 @@ describe('a planted violation is found:', () => {
     ['spec/timers.ts', "const hasGivenUp = state.role === 'preCandidate';"],
     ['spec/rules/a.ts', 'export function grantVote() {}'],
     ['spec/rules/a.ts', '// Because.\nexport function grantVote() {}'],
+    ['runtime/node/a.ts', "const step = 'See the changelog.';"],
+    ['tools/kit/a.ts', '/** See "Logged calls" in CHANGELOG.md. */'],
     ['README.md', `See ${['', 'home', 'user', 'notes'].join('/')}.`],
   ];
 
   it.each(plantedFiles)('%s: %s', (path, text) => {
     expect(untidiness({ path, text })).toHaveLength(1);
+  });
+
+  it.each([
+    ['// @compat 1.1.0 It omits this.', '1.1.0 is not a peer'],
+    ['// @compat 1.2.01 It omits this.', '1.2.01 is not a peer'],
+    ['// @compat 1.2 It omits this.', 'write the tag as'],
+    ['// @compat 1.2.0-beta It omits this.', 'write the tag as'],
+    ['// @compatible 1.2.0 It omits this.', 'write the tag as'],
+    ['// @compat It omits this.', 'write the tag as'],
+    ['// The previous release omits this.', '"previous release"'],
+    ['// A peer of the previous\n// release omits this.', '"previous release"'],
+  ])('beside a peer of 1.2.0: %s', (comment, rule) => {
+    const file = { path: 'runtime/a.ts', text: `// @compat 1.2.0 It sends this.\n${comment}` };
+
+    expect(staleReleaseNames(file, '1.2.0')).toEqual([
+      { place: 'runtime/a.ts:2', rule: expect.stringContaining(rule) },
+    ]);
   });
 
   it('a cycle that an import of types closes', () => {

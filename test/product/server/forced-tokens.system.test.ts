@@ -95,7 +95,7 @@ describe('fencing tokens', () => {
     expect(falls(cluster.tokens)).toEqual([]);
   });
 
-  it('go on in a cluster that the previous release has forced, and rise when it is forced again', async () => {
+  it('go on in a cluster that the released build has forced, and rise when it is forced again', async () => {
     const { library } = await loadRelease();
     const cluster = await prepare();
     await cluster.run({}, library.openNode);

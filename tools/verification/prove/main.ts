@@ -31,10 +31,12 @@ try {
   const steps = stepsOf(theory);
   if (options.save !== undefined) save(steps, options.save);
   const status = new StatusLine();
+  // The axioms take a moment, and the solver many seconds.
   const failure =
+    (await brokenAxiom(theory)) ??
     firstFailure(steps, await openSolver(options.limit), (step) =>
       status.show(`Proving ${steps.indexOf(step) + 1} of ${steps.length}: ${step.name}`),
-    ) ?? (await brokenAxiom(theory));
+    );
   status.clear();
   const count = steps.flatMap(({ obligations }) => obligations).length;
   const success = [

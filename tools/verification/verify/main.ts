@@ -35,6 +35,11 @@ const command = scriptCommand('verify')
   .option('--accept', 'record the differences as intended, so that the tests expect them')
   .option('--check', 'run only the static checks, such as those of types and generated files')
   .option('--self-check', 'plant known bugs in the specification, and report which of them the search finds')
+  .addOption(
+    new Option('--skip-hidden', 'leave out the bugs that --self-check is known to miss').implies({
+      selfCheck: true,
+    }),
+  )
   .option('--induction', 'test whether the lemmas are inductive, and list the gaps')
   .option('--json', 'print one JSON object instead of text');
 
@@ -50,6 +55,7 @@ interface Flags {
   readonly json?: true;
   readonly searchOnly?: true;
   readonly selfCheck?: true;
+  readonly skipHidden?: true;
 }
 
 async function main(words: readonly string[]): Promise<void> {
@@ -65,7 +71,7 @@ async function main(words: readonly string[]): Promise<void> {
     if (isRaftProject(root))
       throw new Error('--self-check tests the search on the original spec. Run it in a clone of raftchart.');
     const { selfCheck } = await import('./self-check/self-check.ts');
-    process.exitCode = (await selfCheck(json)) ? 0 : 1;
+    process.exitCode = (await selfCheck({ json, skipsHidden: flags.skipHidden === true })) ? 0 : 1;
     return;
   }
   await printVerdict(flags);

@@ -5,6 +5,7 @@ import { repository } from '../../../../tools/build/repository.ts';
 import { plantedBug } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
 import { TestProcess } from '../../../setup/test-process.ts';
+import './self-check.system.test.ts';
 
 /** About as many as a search of `npm run verify` takes on a slow machine. */
 const PHASES = 100_000;
@@ -15,7 +16,7 @@ const HANG_MS = 2 * 3_600_000;
 it('npm run verify -- --self-check misses no bug, and raises no false alarm', {
   timeout: HANG_MS,
 }, async () => {
-  const words = ['--import', 'tsx', 'tools/verification/verify/main.ts', '--self-check'];
+  const words = ['--import', 'tsx', 'tools/verification/verify/main.ts', '--self-check', '--skip-hidden'];
   const check = new TestProcess([process.execPath, ...words], { cwd: repository });
 
   const { code } = await check.ended;

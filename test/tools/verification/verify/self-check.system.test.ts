@@ -10,6 +10,7 @@ import {
 } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
 import { describeSelfCheck, judged } from '../../../../tools/verification/verify/self-check/self-check.ts';
+import { sampleOf } from '../../../setup/tier.ts';
 
 const editOf = (id: string) => plantedEdits.find((edit) => edit.id === id) as PlantedEdit;
 
@@ -84,12 +85,14 @@ describe('the search soon finds', () => {
   const planter = new EditPlanter();
   afterAll(() => planter.close());
 
-  it.for([
+  const conditions = [
     ['exercises/forget-vote', 'a server keeps its vote throughout the term'],
     ['exercises/count-every-vote', /counts only durable votes|is elected by a quorum/],
     ['exercises/read-at-commit-index', /^a read .* term/],
     ['commit-old-terms', /only of an entry of its own term/],
-  ] as const)(
+  ] as const;
+
+  it.for(sampleOf(conditions, { oneIn: 4 }))(
     'the condition of the model that %s breaks, without knowing the edit',
     async ([id, condition], { skip }) => {
       const notice = editOf(id).staleNotice?.() ?? null;

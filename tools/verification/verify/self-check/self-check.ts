@@ -24,9 +24,16 @@ const startWorker = () =>
     execArgv: [...SEARCH_V8_OPTIONS, '--import', 'tsx'],
   });
 
+interface SelfCheckOptions {
+  readonly json: boolean;
+  /** Leave out the bugs with `hiddenFromSearch`. Each takes the whole budget, and cannot fail the check. */
+  readonly skipsHidden: boolean;
+}
+
 /** Returns true if the search finds every bug that it should, and reports nothing for safe edits. */
-export async function selfCheck(json: boolean): Promise<boolean> {
+export async function selfCheck({ json, skipsHidden }: SelfCheckOptions): Promise<boolean> {
   const planted = plantedEdits.filter((edit) => {
+    if (skipsHidden && edit.reason !== undefined) return false;
     const notice = edit.staleNotice?.() ?? null;
     if (notice !== null) console.error(notice);
     return notice === null;

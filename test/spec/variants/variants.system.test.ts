@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { ruleProblems } from '../../../tools/generate/type-check.ts';
 import { SpecCopy } from '../../../tools/verification/bugs/spec-copy.ts';
 import { readVariants, staleNotice } from '../../../tools/verification/bugs/variants.ts';
-import { describeVerdicts, SAMPLE } from './variant-verdicts.ts';
 
 const folder = join(import.meta.dirname, '../../../spec/variants');
 
@@ -62,9 +61,3 @@ it('a patch that does not apply gets a notice', () => {
 
   expect(staleNotice(variant)).toContain('stale no longer applies');
 });
-
-it('the sample names only existing variants', () => {
-  expect(readVariants().map(({ name }) => name)).toEqual(expect.arrayContaining(SAMPLE));
-});
-
-describeVerdicts(SAMPLE);

@@ -1,7 +1,9 @@
 /** From a broken lemma to a violation that users would see. */
 
 import { afterAll, expect, it } from 'vitest';
+import { generatedCore } from '../../../../runtime/raft/server-core.ts';
 import { severityOf } from '../../../../tools/verification/search/finding.ts';
+import { search } from '../../../../tools/verification/search/search.ts';
 import { plantedBug } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
 
@@ -16,16 +18,48 @@ afterAll(() => planter.close());
 const plant = (file: string, from: string, to: string) =>
   planter.plant(plantedBug({ id: file, name: file, why: '', path: `spec/rules/${file}`, from, to }));
 
+it('the deep search finds nothing in the unedited protocol', () => {
+  const { finding } = search({
+    core: generatedCore,
+    seed: 1,
+    isDeep: true,
+    mayContinue: (phases) => phases < 15_000,
+  });
+
+  expect(finding).toBeNull();
+});
+
+it('goes on from the run that has broken a lemma, to two leases after a late TimeoutNow', async () => {
+  const searchEdit = await plant(
+    'transfer.ts',
+    '  if (transfer.token !== null) effects',
+    '  state.leaseIsRevoked = false;\n  if (transfer.token !== null) effects',
+  );
+  const { brokenRun } = searchEdit({ seed: 1, mayContinue: (phases) => phases < 13_000 }, false);
+
+  const found = [1, 2, 3].map((seed) =>
+    searchEdit({ seed, isDeep: true, brokenRun, mayContinue: (phases) => phases < 10_000 }),
+  );
+
+  expect(brokenRun?.severity).toBe('lemma');
+  expect(found).toMatchObject(Array(3).fill({ finding: { severity: 'safety' } }));
+});
+
+it('a broken lemma that shortening turns into a safety violation ends the search', async () => {
+  const [from, to] = ['return index < state.logStart.index || termAt', 'return termAt'];
+  const searchEdit = await plant('append-entries.ts', from, to);
+  const early: string[] = [];
+
+  const findings = [1, 2, 3, 4].map((seed) => {
+    const onFinding = (one: Parameters<typeof severityOf>[0]) => early.push(severityOf(one));
+    return searchEdit({ seed, onFinding, mayContinue: (phases) => phases < PHASES }, false).finding;
+  });
+
+  expect(early).not.toContain('safety');
+  expect(findings.map((finding) => finding && severityOf(finding))).toContain('safety');
+});
+
 it.each([
-  {
-    name: 'a lease returns after a failed transfer',
-    firstSeed: 3,
-    edit: [
-      'transfer.ts',
-      '  if (transfer.token !== null) effects',
-      '  state.leaseIsRevoked = false;\n  if (transfer.token !== null) effects',
-    ],
-  },
   {
     name: 'a snapshot replaces the configurations after it',
     firstSeed: 2,

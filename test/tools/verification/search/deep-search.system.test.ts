@@ -1,4 +1,4 @@
-/** The deep search finds a few bugs. The long tier has those that need several searches. */
+/** The deep search finds a few bugs. The long tier has those that need long or several searches. */
 
 import { afterAll, expect, it } from 'vitest';
 import { generatedCore } from '../../../../runtime/raft/server-core.ts';
@@ -15,7 +15,6 @@ import {
 import { takePhase } from '../../../../tools/verification/search/phases.ts';
 import { drawDeepMix, drawRound } from '../../../../tools/verification/search/rounds.ts';
 import { RunEffects } from '../../../../tools/verification/search/run-effects.ts';
-import { search } from '../../../../tools/verification/search/search.ts';
 import { brokenLemmaRank } from '../../../../tools/verification/search/violation-distance.ts';
 import { plantedBug } from '../../../../tools/verification/verify/self-check/planted-edits.ts';
 import { EditPlanter } from '../../../../tools/verification/verify/self-check/search-edit.ts';
@@ -25,17 +24,6 @@ const PHASES = 100_000;
 
 const planter = new EditPlanter();
 afterAll(() => planter.close());
-
-it('the deep search finds nothing in the unedited protocol', () => {
-  const { finding } = search({
-    core: generatedCore,
-    seed: 1,
-    isDeep: true,
-    mayContinue: (phases) => phases < 15_000,
-  });
-
-  expect(finding).toBeNull();
-});
 
 /** Otherwise the search would spend most of its time on ordinary states. */
 it('no state of the unedited protocol looks close to a violation, or stalls when it quiesces', () => {
@@ -65,27 +53,6 @@ it('finds a read that misses an entry which only a follower has applied (thesis 
   const { finding } = searchEdit({ seed: 1, isDeep: true, mayContinue: (phases) => phases < PHASES });
 
   expect(finding?.violation.id).toBe('I15');
-});
-
-it('goes on from the run that has broken a lemma, to two leases after a late TimeoutNow', async () => {
-  const searchEdit = await planter.plant(
-    plantedBug({
-      id: 'lease-returns',
-      name: 'a lease returns after a failed transfer',
-      why: 'The target may still get TimeoutNow.',
-      path: 'spec/rules/transfer.ts',
-      from: '  if (transfer.token !== null) effects',
-      to: '  state.leaseIsRevoked = false;\n  if (transfer.token !== null) effects',
-    }),
-  );
-  const { brokenRun } = searchEdit({ seed: 1, mayContinue: (phases) => phases < 13_000 }, false);
-
-  const found = [1, 2, 3].map((seed) =>
-    searchEdit({ seed, isDeep: true, brokenRun, mayContinue: (phases) => phases < 10_000 }),
-  );
-
-  expect(brokenRun?.severity).toBe('lemma');
-  expect(found).toMatchObject(Array(3).fill({ finding: { severity: 'safety' } }));
 });
 
 it('no endgame harms the unedited protocol, whichever run it repeats', () => {
@@ -132,19 +99,4 @@ it('a finding of the locks is passed on at once, and does not hide two leaders i
 
   expect(early).toContain('model liveness');
   expect(finding).toMatchObject({ kind: 'cluster', severity: 'safety' });
-});
-
-it('a broken lemma that shortening turns into a safety violation ends the search', async () => {
-  const [from, to] = ['return index < state.logStart.index || termAt', 'return termAt'];
-  const changes = [{ path: 'spec/rules/append-entries.ts', from, to }];
-  const searchEdit = await planter.plant(plantedBug({ id: 'halt', name: 'halt', why: '', changes }));
-  const early: string[] = [];
-
-  const findings = [1, 2, 3, 4].map((seed) => {
-    const onFinding = (one: Parameters<typeof severityOf>[0]) => early.push(severityOf(one));
-    return searchEdit({ seed, onFinding, mayContinue: (phases) => phases < PHASES }, false).finding;
-  });
-
-  expect(early).not.toContain('safety');
-  expect(findings.map((finding) => finding && severityOf(finding))).toContain('safety');
 });

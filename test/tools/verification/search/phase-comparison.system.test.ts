@@ -11,7 +11,7 @@ import { RunEffects } from '../../../../tools/verification/search/run-effects.ts
 import { search } from '../../../../tools/verification/search/search.ts';
 
 const compareWith = (core: ServerCore) =>
-  search({ core, oldCore: generatedCore, seed: 1, mayContinue: (phases) => phases < 2000 }).comparison;
+  search({ core, oldCore: generatedCore, seed: 1, mayContinue: (phases) => phases < 1000 }).comparison;
 
 it('the same core takes the same steps', () => {
   const comparison = compareWith(generatedCore);

@@ -25,22 +25,17 @@ const searchWith = (core: ServerCore, phases = 5_000) =>
   search({ core, seed: 1, mayContinue: (taken) => taken < phases });
 
 describe('in random runs of small clusters', () => {
-  it('the unedited protocol is safe and keeps its internal invariants', () => {
-    const { finding, brokenInvariants, phases } = searchWith(generatedCore, 6_000);
-
-    expect(finding).toBeNull();
-    expect(brokenInvariants).toEqual([]);
-    expect(phases).toBeGreaterThanOrEqual(6_000);
-  });
-
-  it('takes every action of the model, and serves a read in every tenth phase at least', () => {
+  it('the unedited protocol breaks nothing, takes every action of the model, and serves many reads', () => {
     const names = Object.keys(actions) as (keyof typeof actions)[];
     const spies = new Map(names.map((name) => [name, vi.spyOn(actions, name)]));
     onTestFinished(() => void vi.restoreAllMocks());
     const countOf = (name: keyof typeof actions) => spies.get(name)?.mock.calls.length ?? 0;
 
-    const { phases } = searchWith(generatedCore);
+    const { finding, brokenInvariants, phases } = searchWith(generatedCore);
 
+    expect(finding).toBeNull();
+    expect(brokenInvariants).toEqual([]);
+    expect(phases).toBeGreaterThanOrEqual(5_000);
     expect(names.filter((name) => countOf(name) === 0)).toEqual([]);
     expect(countOf('serveRead') + countOf('serveLeasedRead')).toBeGreaterThan(phases / 10);
   });

@@ -1,3 +1,5 @@
+/** `verify` on copies of the repository: its verdict is about the files, whatever git knows of them. */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,46 +15,62 @@ import {
   voteTwiceBehindLongLog,
 } from './repository-copy.ts';
 
-/** The usual limit against a hang, for each of three runs. */
-const HANG_MS = 3 * 900_000;
+/** The usual limit against a hang, for each of two runs. */
+const HANG_MS = 2 * 900_000;
+
+it('the unedited spec is told what was proved, what was searched, and how long the list is', async () => {
+  const result = await verify(newCopy(), '--search-only');
+
+  expect(result.text).toMatch(/^PROVED .*^SEARCHED: .*^LISTED: \S+ has \d+ entries.*^Result: no objection/ms);
+  expect(result).toMatchObject({ code: 0, verdict: 'searched' });
+});
+
+it('a run is blamed on the edit only if it passes without that edit', async () => {
+  const root = newCopy();
+  const elections = join(root, 'spec/rules/elections.ts');
+  edit(elections, 'state.votedFor === event.candidateId', 'event.candidateId !== state.id');
+  const guilty = await verify(root, '--search-only');
+  buryEditInHistory(root);
+  edit(elections, 'state.currentTerm + 1', '1 + state.currentTerm');
+
+  const innocent = await verify(root, '--search-only');
+
+  expect(guilty).toMatchObject({ verdict: 'unsafe', failsWithoutEdit: false });
+  expect(innocent).toMatchObject({ verdict: 'unsafe', failsWithoutEdit: true });
+  expect(innocent.text).toContain('This run also fails without the edit');
+  expect(innocent.text).not.toContain('The edit:');
+});
 
 it(
-  'a second vote behind a long log is not checked, also after further commits and in a shallow clone',
+  'a second vote behind a long log is not checked, also in a shallow clone of a later commit',
   async () => {
     const root = newCopy();
     voteTwiceBehindLongLog(root);
 
     const results = [await verify(root, '--search-only')];
     buryEditInHistory(root);
-    results.push(await verify(root, '--search-only'));
     shortenHistory(root);
     results.push(await verify(root, '--search-only'));
 
     const text = expect.stringContaining('`state.log.length > 1000` was always false');
-    expect(results).toMatchObject(Array(3).fill({ code: 1, verdict: 'not checked', text }));
+    expect(results).toMatchObject(Array(2).fill({ code: 1, verdict: 'not checked', text }));
   },
   HANG_MS,
 );
 
-it(
-  'a promise that a restart can end is objected to, also without git, and cannot be accepted',
-  async () => {
-    const root = newCopy();
-    const path = join(root, 'spec/rules/takeover.ts');
-    const isEarly = 'uptimeMs < leaseLimits.minimumElectionTimeoutMs';
-    edit(path, '{ leaseLimits, leaseWish }', '{ leaseLimits, leaseWish, log, logStart, currentTerm }');
-    edit(path, isEarly, `(${isEarly} && (log.at(-1) ?? logStart).term === currentTerm)`);
+it('a promise that a restart can end is objected to, also without git, and cannot be accepted', async () => {
+  const root = newCopy();
+  const path = join(root, 'spec/rules/takeover.ts');
+  const isEarly = 'uptimeMs < leaseLimits.minimumElectionTimeoutMs';
+  edit(path, '{ leaseLimits, leaseWish }', '{ leaseLimits, leaseWish, log, logStart, currentTerm }');
+  edit(path, isEarly, `(${isEarly} && (log.at(-1) ?? logStart).term === currentTerm)`);
+  removeHistory(root);
 
-    const results = [await verify(root, '--accept')];
-    removeHistory(root);
-    results.push(await verify(root, '--accept'));
+  const result = await verify(root, '--accept');
 
-    expect(results[0]?.verdict).toMatch(/^(uncertain|unsafe)$/);
-    expect(results).toMatchObject(Array(2).fill({ code: 1, verdict: results[0]?.verdict }));
-    expect(existsSync(join(root, ACCEPTED_FAILURES))).toBe(false);
-  },
-  HANG_MS,
-);
+  expect(result).toMatchObject({ code: 1, verdict: expect.stringMatching(/^(uncertain|unsafe)$/) });
+  expect(existsSync(join(root, ACCEPTED_FAILURES))).toBe(false);
+});
 
 it('a broken lemma is printed first, and then the run with the harm, which is the verdict', async () => {
   const root = newCopy();

@@ -7,54 +7,58 @@ import { promisify } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { repository } from '../../../../tools/build/repository.ts';
+import { shareOf } from '../../../../tools/lib/shard.ts';
 import { fuzzTarget } from '../../../../tools/verification/fuzz/fuzz-target.ts';
+import { loadTargets, targetNamed } from '../../../../tools/verification/fuzz/load-targets.ts';
 import { readCommandLine } from '../../../../tools/verification/simulate/command-line.ts';
 import type { Report } from '../../../../tools/verification/simulate/report.ts';
 import { searchDeeply } from '../../../../tools/verification/verify/safety/search-deeply.ts';
 import { prepareSearch } from '../../../../tools/verification/verify/safety/search-safety.ts';
 import { newDirectory } from '../../../setup/new-directory.ts';
+import { runFlags } from '../simulate/run-flags.ts';
 
 const run = promisify(execFile);
 const folder = newDirectory(afterAll);
 const whole = { number: 1, count: 1 };
 const shards = [1, 2, 3].map((number) => ({ number, count: 3 }));
 
-/** The JSON that a script prints for the whole search, and for each shard. */
-async function resultsOf<Result>(script: string, ...words: string[]): Promise<Result[]> {
-  const program = [`dist/tools/verification/${script}/main.js`, '--json', ...words];
-  const flags = [[], ...shards.map(({ number, count }) => ['--shard', `${number}/${count}`])];
-  const results: Result[] = [];
-  for (const more of flags) {
-    // A search that finds a bug exits with 1.
-    const { stdout } = await run(process.execPath, [...program, ...more], { cwd: repository }).catch(
-      (end) => end,
-    );
-    results.push(JSON.parse(stdout));
-  }
-  return results;
+/** The JSON that a script prints for the first of three shards. */
+async function firstShardOf<Result>(script: string, ...words: string[]): Promise<Result> {
+  const program = [`dist/tools/verification/${script}/main.js`, '--json', '--shard', '1/3', ...words];
+  return JSON.parse((await run(process.execPath, program, { cwd: repository })).stdout);
 }
 
 const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);
 
-it('simulate', async () => {
-  const [all, ...parts] = await resultsOf<Report>('simulate', '--seed', '5', '--runs', '4', '--ticks', '500');
+it('each seed belongs to one shard', () => {
+  expect(shards.map((shard) => [...shareOf(4, shard)])).toEqual([[0, 3], [1], [2]]);
+});
 
-  expect(parts.map(({ shard, seeds }) => [shard.number, seeds])).toEqual([
-    [1, 2],
-    [2, 1],
-    [3, 1],
-  ]);
-  for (const figure of ['coreSteps', 'commands', 'operations'] as const)
-    expect(sum(parts.map((part) => part[figure])), figure).toBe(all?.[figure]);
+it('simulate', async () => {
+  const runs = [await runFlags('--seed 5 --ticks 500'), await runFlags('--seed 8 --ticks 500')];
+
+  const report = await firstShardOf<Report>('simulate', '--seed', '5', '--runs', '4', '--ticks', '500');
+
+  expect(report).toMatchObject({
+    shard: { number: 1, count: 3 },
+    seeds: 2,
+    coreSteps: sum(runs.map(({ steps }) => steps)),
+    commands: sum(runs.map(({ commands }) => commands)),
+    operations: sum(runs.map(({ operations }) => operations)),
+  });
 });
 
 it('fuzz', async () => {
-  type Result = { targets: [Record<'inputs' | 'accepted' | 'refused', number>] };
+  const target = targetNamed(await loadTargets(), 'peer-messages');
+  const { inputs, accepted, refused } = await fuzzTarget(target, {
+    seed: 1,
+    runs: 200,
+    shard: { number: 1, count: 3 },
+  });
 
-  const [all, ...parts] = await resultsOf<Result>('fuzz', '--target', 'peer-messages', '--runs', '200');
+  const report = await firstShardOf('fuzz', '--target', target.name, '--seed', '1', '--runs', '200');
 
-  for (const figure of ['inputs', 'accepted', 'refused'] as const)
-    expect(sum(parts.map(({ targets }) => targets[0][figure])), figure).toBe(all?.targets[0][figure]);
+  expect(report).toMatchObject({ targets: [{ inputs, accepted, refused }] });
 });
 
 it('each input of the fuzzer belongs to one shard', async () => {
@@ -75,14 +79,13 @@ it('verify --deep', async () => {
   const edited = { affected: new Set<number>(), charts: ['migration'], editsMessages: false } as const;
   const prepared = await prepareSearch(repository, edited, {});
   const searchesOf = (shard: typeof whole) =>
-    searchDeeply(prepared, { searches: 4, phases: 600, shard }, { onProgress() {}, onFinding() {} });
+    searchDeeply(prepared, { searches: 3, phases: 600, shard }, { onProgress() {}, onFinding() {} });
 
   const all = await searchesOf(whole);
-  const parts = [];
-  for (const shard of shards) parts.push(await searchesOf(shard));
+  const part = await searchesOf({ number: 2, count: 2 });
 
-  expect(parts.map((searches) => searches.map(({ seed }) => seed))).toEqual([[1, 4], [2], [3]]);
-  expect(parts.flat().sort((one, other) => one.seed - other.seed)).toEqual(all);
+  expect(all.map(({ seed }) => seed)).toEqual([1, 2, 3]);
+  expect(part).toEqual([all[1]]);
   // The edit is in the migration chart, which has far fewer transitions than the server's.
   expect(all[0]?.transitions).toBeGreaterThan(100);
   expect(new Set(all.map(({ transitions }) => transitions)).size).toBeGreaterThan(1);

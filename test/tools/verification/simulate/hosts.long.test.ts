@@ -1,3 +1,3 @@
-/** Injects the bug of every story. */
+/** Runs every story, with and without its bug. */
 
 import './hosts.system.test.ts';

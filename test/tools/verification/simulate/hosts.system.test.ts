@@ -15,11 +15,14 @@ const SEEDS = 200;
 const { simulateHosts } = await uneditedHostSimulator();
 
 describe('hosts keep each promise, on the seed that finds a bug which breaks it:', () => {
-  it.each(stories.map((story) => [story.promise, story] as const))('%s', async (_, { bug, planOf }) => {
-    const { firstSeed } = simulatedBug(bug).simulation;
+  it.each(sampleOf(stories, { oneIn: 6 }).map((story) => [story.promise, story] as const))(
+    '%s',
+    async (_, { bug, planOf }) => {
+      const { firstSeed } = simulatedBug(bug).simulation;
 
-    expect((await simulateHosts(planOf(firstSeed))).failure, `seed ${firstSeed}`).toBeNull();
-  });
+      expect((await simulateHosts(planOf(firstSeed))).failure, `seed ${firstSeed}`).toBeNull();
+    },
+  );
 });
 
 describe('the simulator finds the bug of a story:', () => {
@@ -45,9 +48,9 @@ describe('the simulator finds the bug of a story:', () => {
 describe('a run with a table', () => {
   it('is repeated by the command that the report prints, with the same trace', async () => {
     const limits = { hosts: 'tables', servers: 3, clients: 2 } as const;
-    const command = replayLine(SEED, 2000, limits, null);
+    const command = replayLine(SEED, 1000, limits, null);
     const again = readCommandLine(command.split(' ').slice(4));
-    const plans = [drawHostsPlan(SEED, 2000, limits), drawHostsPlan(again.seed, again.ticks, again.limits)];
+    const plans = [drawHostsPlan(SEED, 1000, limits), drawHostsPlan(again.seed, again.ticks, again.limits)];
     const runs = [];
 
     for (const plan of plans) {

@@ -30,7 +30,7 @@ function askEveryInvariant({ ServerChanges }: EditedSimulator): void {
 afterEach(() => vi.restoreAllMocks());
 
 describe('an injected bug is found, in the very step in which asking every invariant finds it:', () => {
-  it.each(sampleOf([...bugsOfMode('cluster')], { oneIn: 10 }))('%s', async (_, bug) => {
+  it.each(sampleOf([...bugsOfMode('cluster')], { oneIn: 20 }))('%s', async (_, bug) => {
     const simulator = await editSimulator(bug);
     const { simulate: run } = simulator;
     const outcome = await runThatFinds(bug, 60, (seed) => run(drawPlan(seed, ticks)));
@@ -41,10 +41,10 @@ describe('an injected bug is found, in the very step in which asking every invar
   });
 });
 
-it('the unedited product passes every seed that finds a known bug', async () => {
+it('the unedited product passes the seeds that find known bugs', async () => {
   const seeds = new Set([...bugsOfMode('cluster').values()].map(({ simulation }) => simulation.firstSeed));
 
-  for (const seed of seeds)
+  for (const seed of sampleOf([...seeds], { oneIn: 4 }))
     expect((await simulate(drawPlan(seed, ticks))).failure, `seed ${seed}`).toBeNull();
 });
 

@@ -1,5 +1,3 @@
-/** The known bugs that mode-bugs.system.test.ts does not inject. */
+/** Injects every known bug of these modes. */
 
-import { describeModeBugs } from './mode-bugs.ts';
-
-describeModeBugs((bugs) => bugs.slice(1));
+import './mode-bugs.system.test.ts';

@@ -1,19 +1,47 @@
-/** The simulator finds the first known bug of each mode in mode-bugs.ts. The long tier has the others. */
+/** The known bugs of those modes of the simulator whose runs take seconds. */
 
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { bugsOfMode } from '../../../../tools/verification/bugs/all-bugs.ts';
-import { describeModeBugs, modes } from './mode-bugs.ts';
-import { uneditedHostSimulator } from './recorded-seeds.ts';
+import { editHostSimulator } from '../../../../tools/verification/bugs/edited-simulator.ts';
+import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
+import { sampleOf } from '../../../setup/tier.ts';
+import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
-describeModeBugs((bugs) => bugs.slice(0, 1));
+/** `seeds` are tried if the recorded seed no longer finds a bug. */
+const modes = [
+  {
+    mode: 'actors',
+    seeds: 100,
+    planOf: (seed: number) => drawHostsPlan(seed, 10_000, { deploys: true, actors: true }),
+  },
+  {
+    mode: 'deploys',
+    seeds: 200,
+    // A call that never ends is repeated for all of `workTicks`, which takes long.
+    planOf: (seed: number) => ({ ...drawHostsPlan(seed, 5000, { deploys: true }), workTicks: 30_000 }),
+  },
+  {
+    mode: 'histories',
+    seeds: 50,
+    planOf: (seed: number) => drawHostsPlan(seed, 30_000, { histories: true }),
+  },
+  { mode: 'life', seeds: 100, planOf: (seed: number) => drawHostsPlan(seed, 30_000, { life: true }) },
+  { mode: 'slow', seeds: 50, planOf: (seed: number) => drawHostsPlan(seed, 30_000, { slow: true }) },
+  { mode: 'on-disk', seeds: 100, planOf: (seed: number) => drawHostsPlan(seed, 10_000, { onDisk: true }) },
+] as const;
 
-// These seeds would show it if the product got one of the other bugs.
-describe.each(modes)('the unedited product in the mode $mode', ({ mode, planOf }) => {
-  const seeds = new Set([...bugsOfMode(mode).values()].map(({ simulation }) => simulation.firstSeed));
+const bugs = modes.flatMap((mode) =>
+  Array.from(bugsOfMode(mode.mode), ([id, bug]) => [mode.mode, id, bug, mode] as const),
+);
 
-  it.each([...seeds].slice(1))('passes the recorded seed %i', async (seed) => {
-    const { simulateHosts } = await uneditedHostSimulator();
+it.each(sampleOf(bugs, { oneIn: 12 }))(
+  '--%s passes a seed that finds %s',
+  async (_mode, _id, bug, { seeds, planOf }) => {
+    const edited = await editHostSimulator(bug);
+    const { seed } = await runThatFinds(bug, seeds, (one) => edited.simulateHosts(planOf(one)));
 
-    expect((await simulateHosts(planOf(seed))).failure).toBeNull();
-  });
-});
+    const { failure } = await (await uneditedHostSimulator()).simulateHosts(planOf(seed));
+
+    expect(failure, `seed ${seed}`).toBeNull();
+  },
+);

@@ -1,3 +1,3 @@
-/** Runs more seeds of each mode. */
+/** Runs the first seeds of each mode. */
 
 import './modes.system.test.ts';

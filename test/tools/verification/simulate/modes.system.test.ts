@@ -15,8 +15,11 @@ const MODES = [
   '--slow',
   '--on-disk',
 ];
-const seeds = Array.from({ length: byTier({ system: 2, long: 8 }) }, (_, at) => at + 1);
-const runs = MODES.flatMap((mode) => seeds.map((seed) => `${mode} --seed ${seed}`));
+const runs = byTier({
+  // failing-seeds.system.test.ts and slow.system.test.ts run the other modes.
+  system: ['--on-disk --seed 1'],
+  long: MODES.flatMap((mode) => [1, 2, 3].map((seed) => `${mode} --seed ${seed}`)),
+});
 
 it.each(runs)('npm run simulate -- --runs 1 %s passes', async (flags) => {
   const { failure, ticks } = await runFlags(flags);

@@ -16,23 +16,13 @@ import { simulate } from '../../../../tools/verification/simulate/simulation.ts'
 import { firstFailure } from './first-failure.ts';
 import { runOne } from './seeds.ts';
 
-const program = join(import.meta.dirname, '../../../../tools/verification/simulate/main.ts');
+const program = join(import.meta.dirname, '../../../../dist/tools/verification/simulate/main.js');
 
 /** The trace that another process writes. */
 function foreignTrace(seed: number, ticks: number): string {
   const folder = mkdtempSync(join(tmpdir(), 'raftchart-simulate-'));
   const path = join(folder, 'trace.ndjson');
-  const given = [
-    '--import',
-    'tsx',
-    program,
-    '--seed',
-    String(seed),
-    '--ticks',
-    String(ticks),
-    '--trace',
-    path,
-  ];
+  const given = [program, '--seed', String(seed), '--ticks', String(ticks), '--trace', path];
   try {
     execFileSync(process.execPath, given, { stdio: 'pipe' });
     return readFileSync(path, 'utf8');

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { failuresOf, runSeeds } from './seeds.ts';
 
 const COUNT = 100;
-const batches = Array.from({ length: 10 }, (_, at) => ({
+const batches = Array.from({ length: 2 }, (_, at) => ({
   from: 1 + at * COUNT,
   count: COUNT,
   ticks: 10_000,

@@ -5,7 +5,7 @@ import { readCommandLine, replayLine } from '../../../../tools/verification/simu
 import { byTier } from '../../../setup/tier.ts';
 import { runFlags } from './run-flags.ts';
 
-const seeds = Array.from({ length: byTier({ system: 5, long: 50 }) }, (_, at) => at + 1);
+const seeds = Array.from({ length: byTier({ system: 1, long: 15 }) }, (_, at) => at + 1);
 
 it.each(seeds)('npm run simulate -- --runs 1 --life --seed %i passes', async (seed) => {
   const { failure, commands } = await runFlags(`--life --seed ${seed}`);

@@ -1,0 +1,3 @@
+/** Injects every known bug of backups. */
+
+import './restore.system.test.ts';

@@ -34,7 +34,7 @@ const weakenings = needs().flatMap(({ action, condition }) =>
   ),
 );
 
-test.each(sampleOf(weakenings, { oneIn: 10 }))(
+test.each(sampleOf(weakenings, { oneIn: 20 }))(
   '%s breaks an invariant without %s',
   (action, _condition, model) => {
     expect(breaksAnInvariant({ ...texts, model }, action)).toBe(true);

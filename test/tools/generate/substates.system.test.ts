@@ -8,9 +8,12 @@ import { repository } from '../../../tools/build/repository.ts';
 import { nodesOf } from '../../../tools/lib/chart/state-nodes.ts';
 import { machines } from '../../../tools/paths/machines.ts';
 import { compilerWords } from '../../product/packaging/typescript-programs.ts';
+import { byTier } from '../../setup/tier.ts';
 import { SpecFixture } from './spec-fixture.ts';
 
-it('all code compiles after every state has got a child', () => {
+const projects = byTier({ system: ['runtime'], long: ['.'] });
+
+it('the code compiles after every state has got a child', () => {
   const clone = new SpecFixture();
   onTestFinished(() => clone.remove());
   for (const path of [
@@ -38,7 +41,7 @@ it('all code compiles after every state has got a child', () => {
     if (path.endsWith('.ts')) writeFileSync(file, readFileSync(file, 'utf8').replace(role, "'$1.child'"));
   }
 
-  const words = [...compilerWords('typescript'), '-b'];
+  const words = [...compilerWords('typescript'), '-b', ...projects];
   const { status, stdout } = spawnSync(process.execPath, words, { cwd: clone.root, encoding: 'utf8' });
 
   expect(readFileSync(join(clone.root, 'generated/server/role.ts'), 'utf8')).toContain('hearing.child');

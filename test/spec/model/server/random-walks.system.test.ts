@@ -9,6 +9,7 @@ import {
   serverLockstep,
   serverModel,
 } from '../../../../tools/paths/server/server-model.ts';
+import { byTier } from '../../../setup/tier.ts';
 import { compareWalk } from '../compare-steps.ts';
 import { drawWalks, findFailingWalk, type Picks, planFrom, type WalkPlan, walkOf } from '../random-walk.ts';
 import { breakStep } from './planted-faults.ts';
@@ -28,7 +29,10 @@ function compareWith(subject: ServerSubject, model: ServerGraph['model']) {
 test.each([...mainGraphs, ...otherClusters])(
   'generated code and chart agree on random walks: $name',
   ({ model }) => {
-    const plan = planFrom(process.env, usual);
+    const plan = planFrom(process.env, {
+      ...usual,
+      walkCount: byTier({ system: 25, long: usual.walkCount }),
+    });
 
     const failure = findFailingWalk(plan, compareWith(generatedServer, model));
 

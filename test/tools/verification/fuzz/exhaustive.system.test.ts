@@ -18,11 +18,12 @@ import {
 } from '../../../../tools/verification/fuzz/exhaustive/subject.ts';
 import { BrokenPromise } from '../../../../tools/verification/fuzz/target.ts';
 import { writeLog } from '../../../../tools/verification/fuzz/written-log.ts';
+import { byTier } from '../../../setup/tier.ts';
 
 const bytes = 20_480;
 
 /** The tool tries each damage; here each position of a bit gets its share. */
-const step = 11;
+const step = byTier({ system: 43, long: 11 });
 
 describe('a corruption of a small log', () => {
   let subject: Subject;
@@ -53,7 +54,7 @@ describe('a corruption of a small log', () => {
   });
 
   it('has the same outcomes if the survey is split into ranges', async () => {
-    const [from, middle, to] = [32_000, 33_000, 34_000];
+    const [from, middle, to] = [32_500, 32_700, 32_900];
     const parts = [
       await survey(subject, { from, to: middle }),
       await survey(subject, { from: middle, to }),

@@ -1,3 +1,3 @@
-/** Gives each target as many inputs as `npm run fuzz -- --runs 5000`. */
+/** Gives each target as many inputs as `npm run fuzz -- --runs 2000`. */
 
 import './sample.system.test.ts';

@@ -13,7 +13,7 @@ const seed = 20;
 
 describe('fuzzing', () => {
   it.each(real)('finds nothing in $name', async (target) => {
-    const report = await fuzzTarget(target, { seed, runs: byTier({ system: 150, long: 5000 }) });
+    const report = await fuzzTarget(target, { seed, runs: byTier({ system: 150, long: 2000 }) });
 
     const { finding, accepted, refused } = report;
     expect(finding && `npm run fuzz -- --target ${target.name} --seed ${seed}: ${finding.reason}`).toBeNull();

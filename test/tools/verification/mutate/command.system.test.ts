@@ -1,10 +1,11 @@
-/** Runs `npm run mutate` on a copy of the repository. The first run needs the npm registry. */
+/** Runs `npm run mutate` on a copy of the repository. Only the long tier starts Stryker. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { repository } from '../../../../tools/build/repository.ts';
+import { byTier } from '../../../setup/tier.ts';
 
 const stryker = join(repository, '.cache', 'stryker');
 mkdirSync(stryker, { recursive: true });
@@ -36,19 +37,20 @@ function mutate(...flags: string[]) {
   return spawnSync(process.execPath, [...program, ...flags], { cwd: copy, env, encoding: 'utf8' });
 }
 
-test('--changed kills the mutants of an edited rule, and reports those of an untested new file', () => {
-  const rule = join(copy, 'spec/rules/takeover.ts');
-  const edited = readFileSync(rule, 'utf8').replace('peer === leaderId', 'leaderId === peer');
-  writeFileSync(rule, edited);
-  writeFileSync(join(copy, 'spec/rules/untested.ts'), 'export const isUntested = true;\n');
+if (byTier({ system: false, long: true }))
+  test('--changed kills the mutants of an edited rule, and reports those of an untested new file', () => {
+    const rule = join(copy, 'spec/rules/takeover.ts');
+    const edited = readFileSync(rule, 'utf8').replace('peer === leaderId', 'leaderId === peer');
+    writeFileSync(rule, edited);
+    writeFileSync(join(copy, 'spec/rules/untested.ts'), 'export const isUntested = true;\n');
 
-  const { status, stdout, stderr } = mutate('--changed', '--workers', '1');
+    const { status, stdout, stderr } = mutate('--changed', '--workers', '1');
 
-  expect(stdout, stderr).toContain('1 of 5 mutants survived.');
-  expect(stdout).toContain('spec/rules/untested.ts:1');
-  expect(status).toBe(1);
-  expect(readFileSync(rule, 'utf8')).toBe(edited);
-});
+    expect(stdout, stderr).toContain('1 of 5 mutants survived.');
+    expect(stdout).toContain('spec/rules/untested.ts:1');
+    expect(status).toBe(1);
+    expect(readFileSync(rule, 'utf8')).toBe(edited);
+  });
 
 test('--changed succeeds if nothing has changed', () => {
   expect(mutate('--changed')).toMatchObject({

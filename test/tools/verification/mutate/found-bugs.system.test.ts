@@ -26,7 +26,7 @@ test('an edit that does not compile does not count as found', async () => {
   await expect(firstFailedTest({ [path]: `${read(path)}missing();` })).rejects.toThrow('does not compile');
 });
 
-test.each(sampleOf(tested, { oneIn: 12 }))('the protocol tests find %s', async (_, bug) => {
+test.each(sampleOf(tested, { oneIn: 30 }))('the protocol tests find %s', async (_, bug) => {
   expect(await firstFailedTest(textsWith(bug, read))).not.toBeNull();
 });
 

@@ -1,0 +1,3 @@
+/** Takes more walks in each graph. */
+
+import './random-walks.system.test.ts';

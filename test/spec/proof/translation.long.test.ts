@@ -1,0 +1,3 @@
+/** Compares the translation in more worlds. */
+
+import './translation.system.test.ts';

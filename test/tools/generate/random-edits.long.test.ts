@@ -1,0 +1,3 @@
+/** Makes more edits. */
+
+import './random-edits.system.test.ts';

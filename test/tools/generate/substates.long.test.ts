@@ -1,0 +1,3 @@
+/** Compiles the whole repository, not only the core of the runtime. */
+
+import './substates.system.test.ts';

@@ -27,7 +27,7 @@ export const lifeBugs: readonly KnownBug[] = [
     id: 'backup-reads-each-in-turn',
     name: 'a backup takes each shard and group as it is when its turn comes',
     why: 'It loses a row that moves between two of them.',
-    simulation: { mode: 'life', check: 'cut', firstSeed: 1 },
+    simulation: { mode: 'life', check: 'cut', firstSeed: 2 },
     changes: [
       {
         path: 'runtime/node/backup/held-shards.ts',

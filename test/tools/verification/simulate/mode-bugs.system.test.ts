@@ -30,18 +30,15 @@ const modes = [
   { mode: 'on-disk', seeds: 100, planOf: (seed: number) => drawHostsPlan(seed, 10_000, { onDisk: true }) },
 ] as const;
 
-const bugs = modes.flatMap((mode) =>
-  Array.from(bugsOfMode(mode.mode), ([id, bug]) => [mode.mode, id, bug, mode] as const),
-);
+for (const { mode, seeds, planOf } of modes)
+  it.each(sampleOf([...bugsOfMode(mode)], { oneIn: 10 }))(
+    `--${mode} passes a seed that finds %s`,
+    async (_, bug) => {
+      const edited = await editHostSimulator(bug);
+      const { seed } = await runThatFinds(bug, seeds, (one) => edited.simulateHosts(planOf(one)));
 
-it.each(sampleOf(bugs, { oneIn: 12 }))(
-  '--%s passes a seed that finds %s',
-  async (_mode, _id, bug, { seeds, planOf }) => {
-    const edited = await editHostSimulator(bug);
-    const { seed } = await runThatFinds(bug, seeds, (one) => edited.simulateHosts(planOf(one)));
+      const { failure } = await (await uneditedHostSimulator()).simulateHosts(planOf(seed));
 
-    const { failure } = await (await uneditedHostSimulator()).simulateHosts(planOf(seed));
-
-    expect(failure, `seed ${seed}`).toBeNull();
-  },
-);
+      expect(failure, `seed ${seed}`).toBeNull();
+    },
+  );

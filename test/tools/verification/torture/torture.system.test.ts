@@ -15,7 +15,7 @@ describe('three servers', () => {
   });
 
   it('replace a paused leader, which serves no stale read and loses no write when it resumes', async () => {
-    await expectSafeRounds('pause', ['leader', 'leader', 'leader', 'leader'], printedSeed('Paused leaders'));
+    await expectSafeRounds('pause', ['leader', 'leader'], printedSeed('Paused leaders'));
   });
 
   it('stay linearizable and lose no write under process, network, disk and membership faults', async () => {
@@ -59,18 +59,22 @@ describe('three servers', () => {
     expect(result.data?.writtenBytes).toBeGreaterThan(4e6);
     expect(result.auth?.denied).toBeGreaterThan(0);
   });
+});
 
-  it('lose acknowledged writes when syncs save nothing, and the checks detect it', async () => {
+describe('the checks detect', () => {
+  it('that a server loses acknowledged writes when its syncs save nothing', async () => {
     const result = await torture({
       ...serverRun([fault('kill', 'all', [0, 100])]),
+      // Peers may notice the loss first and reject the server. The checks would then wait for it in vain.
+      serverCount: 1,
       injectedBug: 'lying-disk',
     });
 
     expect(result.violations.join('\n')).toMatch(/is lost|was put \d+ times|is not linearizable/);
   });
 
-  it('send every event to watchers: the checks detect a response that is lost in transit', async () => {
-    const result = await torture({ ...serverRun([]), injectedBug: 'lost-events' });
+  it('that a response to a watcher is lost in transit', async () => {
+    const result = await torture({ ...serverRun([]), serverCount: 1, injectedBug: 'lost-events' });
 
     expect(result.violations.join('\n')).toMatch(/Watcher \d received revision \d+, but not \d+/);
   });

@@ -1,15 +1,31 @@
 /** Clients in real processes, while they and the members are killed, paused and cut off. */
 
+import { join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { repository } from '../../../../tools/build/repository.ts';
 import {
   ClientHistory,
   type ClientReport,
 } from '../../../../tools/verification/torture/connect/client-history.ts';
 import { tortureClients } from '../../../../tools/verification/torture/connect/torture-clients.ts';
+import { bundleProgram } from '../../../../tools/verification/torture/released-program.ts';
+import { newDirectory } from '../../../setup/new-directory.ts';
 import { shortRun } from './run-options.ts';
 
+/** A run starts about twenty processes, which load a bundle faster than hundreds of modules. */
+function bundled(name: string): Promise<string> {
+  const folder = newDirectory();
+  return bundleProgram(
+    folder,
+    relative(folder, join(repository, 'tools/verification/torture/connect', name)),
+  );
+}
+
 it('clients keep their guarantees through each kind of fault, and after a restore', async () => {
-  const result = await tortureClients({ ...shortRun(), clientCount: 3, from: null });
+  const programs = { member: await bundled('member.ts'), client: await bundled('client.ts') };
+  const maxPauseMs = { members: 4000, clients: 1000 };
+
+  const result = await tortureClients({ ...shortRun(), clientCount: 3, from: null, programs, maxPauseMs });
 
   expect(result.violations).toEqual([]);
   expect(Object.keys(result.faults)).toHaveLength(10);

@@ -28,6 +28,10 @@ export interface TortureClientsOptions extends RunOptions {
   readonly clientCount: number;
   /** The commit with which the members start, or null for this build. */
   readonly from: string | null;
+  /** Default: PAUSE_MS. */
+  readonly maxPauseMs?: typeof PAUSE_MS;
+  /** Default: those in dist/. */
+  readonly programs?: { readonly member: string; readonly client: string };
 }
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
@@ -64,7 +68,7 @@ export const tortureClients = (options: TortureClientsOptions) =>
 
 class ClientsTest implements TortureTest<unknown> {
   readonly #run: Run;
-  readonly #forMs: number;
+  readonly #options: Required<TortureClientsOptions>;
   readonly #setup: Setup;
   readonly #history: ClientHistory;
   readonly #members: readonly Member[];
@@ -76,13 +80,14 @@ class ClientsTest implements TortureTest<unknown> {
   /** Takes the history back to the backup. */
   #rollBack: ReturnType<ClientHistory['beginBackup']> = () => {};
 
-  constructor(run: Run, { forMs, clientCount }: TortureClientsOptions, setup: Setup) {
+  constructor(run: Run, options: TortureClientsOptions, setup: Setup) {
     this.#run = run;
-    this.#forMs = forMs;
+    const programs = { member: CONNECT_MEMBER, client: CONNECT_CLIENT };
+    this.#options = { maxPauseMs: PAUSE_MS, programs, ...options };
     this.#setup = setup;
     this.#history = new ClientHistory(run.violate);
     this.#members = NAMES.map((id, at) => this.#member(id, at));
-    this.#clients = Array.from({ length: clientCount }, (_, at) => this.#client(at + 1));
+    this.#clients = Array.from({ length: options.clientCount }, (_, at) => this.#client(at + 1));
   }
 
   async start(): Promise<void> {
@@ -154,7 +159,7 @@ class ClientsTest implements TortureTest<unknown> {
     };
     const member: Member = this.#run.addWorker(
       id,
-      { path: this.#setup.release ?? CONNECT_MEMBER, options },
+      { path: this.#setup.release ?? this.#options.programs.member, options },
       onReport,
     );
     return member;
@@ -168,7 +173,7 @@ class ClientsTest implements TortureTest<unknown> {
     };
     const client: Client = this.#run.addWorker(
       `client ${number}`,
-      { path: CONNECT_CLIENT, options },
+      { path: this.#options.programs.client, options },
       onReport,
     );
     return client;
@@ -217,7 +222,7 @@ class ClientsTest implements TortureTest<unknown> {
     const random = this.#run.random.fork(side);
     return {
       random,
-      maxPauseMs: PAUSE_MS[side],
+      maxPauseMs: this.#options.maxPauseMs[side],
       maxFaultMs: FAULT_MS,
       pickTarget: () => (random.chance(0.7) && favourite()) || random.pick(targets),
       describeProgress: () =>
@@ -230,7 +235,8 @@ class ClientsTest implements TortureTest<unknown> {
   async #backUp(): Promise<void> {
     const run = this.#run;
     const admin = { environment: systemEnvironment, endpoints: this.#endpointsOf(0), secret: ADMIN_SECRET };
-    await run.pause(Math.max(this.#forMs, 2 * PAUSE_MS.members) * run.random.fork('backup').fraction());
+    const { forMs, maxPauseMs } = this.#options;
+    await run.pause(Math.max(forMs, 2 * maxPauseMs.members) * run.random.fork('backup').fraction());
     await run.step('Backing up', () =>
       withRetries(() => {
         this.#rollBack = this.#history.beginBackup();

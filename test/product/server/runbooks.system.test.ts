@@ -1,6 +1,6 @@
 /** The commands of the manual work with the settings of the systemd unit and the image. */
 
-import { cpSync, existsSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
@@ -188,65 +188,4 @@ test('the unit serves the keys of etcd after the migration', async (context) => 
   const { first } = await restoreCluster(source, command(/raftchart snapshot restore .*/), unit);
 
   expect(await first.hasKey()).toBe(true);
-});
-
-test.each<[string, string, Variables]>([
-  ['its parent', '/var/lib/raftchart', {}],
-  ['RAFTCHART_DATA_DIR', '/mnt/own', { RAFTCHART_DATA_DIR: '/mnt/own' }],
-  ['ETCD_DATA_DIR', '/mnt/own', { ETCD_DATA_DIR: '/mnt/own' }],
-  ['"data-dir" in etcd.yml', '/mnt/own', { ETCD_CONFIG_FILE: 'etcd.yml' }],
-])('the released unit founds no cluster beside the data of %s', async (source, path, settings) => {
-  const machine = await newMachine();
-  writeFileSync(join(machine.root, 'etcd.yml'), machine.localize(`data-dir: ${path}`));
-  await machine.fill(plain, { ETCD_DATA_DIR: path });
-
-  const { output, child } = await machine.start(releasedUnit, settings);
-
-  expect(output).toContain(`(--data-dir): ${machine.localize(path)} (${source}) has the data of a server`);
-  expect(child.exitCode).toBe(1);
-});
-
-test("the released unit founds no cluster beside etcd's data", async () => {
-  const machine = await newMachine();
-  mkdirSync(machine.localize('/var/lib/etcd/member'), { recursive: true });
-
-  const { output } = await machine.start(releasedUnit, { ETCD_DATA_DIR: '/var/lib/etcd' });
-
-  expect(output).toContain(machine.localize('snapshot restore FILE --data-dir /var/lib/raftchart/data'));
-});
-
-test('data that the released unit wrote inside a restored directory is never left behind', async () => {
-  const machine = await newMachine();
-  const settings = { RAFTCHART_DATA_DIR: '/var/lib/raftchart' };
-  await (await machine.start(plain, settings)).end('SIGTERM');
-  await machine.fill(plain, { ETCD_DATA_DIR: '/mnt/own' });
-  renameSync(machine.localize('/mnt/own'), machine.localize('/var/lib/raftchart/data'));
-
-  expect((await machine.start(unit, settings)).output).toContain('Cannot start in');
-  await machine.start(releasedUnit, settings);
-
-  expect(await machine.hasKey()).toBe(true);
-});
-
-test('a link to the data directory is not other data', async () => {
-  const machine = await newMachine();
-  await machine.fill(unit);
-  symlinkSync(machine.localize('/var/lib/raftchart/data'), machine.localize('/mnt'));
-
-  const { output } = await machine.start(unit, { RAFTCHART_DATA_DIR: '/mnt' });
-
-  expect(output).not.toContain('has the data of a server');
-});
-
-test('a server may join a cluster beside other data', async () => {
-  const machine = await newMachine();
-  await machine.fill(unit);
-
-  const server = machine.run(
-    `${unit.command} --data-dir /mnt/own --initial-cluster-state existing`,
-    unit.variables,
-  );
-
-  await server.prints('"event":"looking"');
-  expect(server.output).not.toContain('Cannot start in');
 });

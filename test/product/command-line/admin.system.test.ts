@@ -30,6 +30,10 @@ import {
 import { newDirectory } from '../../setup/new-directory.ts';
 import { ADMIN_SECRET, bank, CLIENT_SECRET, LibraryCluster, newFile } from '../backup/library-cluster.ts';
 import { RaftchartProcess, run } from './raftchart-process.ts';
+import { runInProcess } from './run-in-process.ts';
+
+/** These commands handle signals, so they need a process of their own. */
+const WITH_SIGNALS = ['backup', 'retire-host'];
 
 function operatorOf(cluster: LibraryCluster, ids = cluster.founders, secret = ADMIN_SECRET) {
   const environment = {
@@ -38,6 +42,7 @@ function operatorOf(cluster: LibraryCluster, ids = cluster.founders, secret = AD
   };
   const start = (...words: string[]) => new RaftchartProcess(['admin', ...words], environment);
   const admin = async (...words: string[]) => {
+    if (!WITH_SIGNALS.includes(`${words[0]}`)) return await runInProcess(['admin', ...words], environment);
     const command = start(...words);
     return { ...(await command.ended), text: command.stdout + command.stderr };
   };
@@ -396,7 +401,7 @@ describe.each(['node', 'host'] as const)('on each %s', (kind) => {
 
     await expect.poll(async () => (await admin('status')).text).toMatch(/has not met n3\.|Start n3,/);
 
-    const [status, list] = await Promise.all([admin('status'), admin('list')]);
+    const [status, list] = [await admin('status'), await admin('list')];
     expect(status.text).not.toMatch(/majority|backup|remove/);
     expect(list.text).toContain('has not met n3.');
     await expect(openMap(client, 'settings').get('colour')).rejects.toThrow('has not met n3.');

@@ -9,6 +9,7 @@ import { LogOutput } from '../../../runtime/server/command-line/serve/log-output
 import { COMMAND_LINE } from '../../../tools/build/built-program.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { TestProcess } from '../../setup/test-process.ts';
+import { pollPause } from '../server/eventually.ts';
 import { aloneFlags, RaftchartProcess } from './raftchart-process.ts';
 
 const reportOf = (lines: number) => `${lines} dropped\n`;
@@ -75,7 +76,7 @@ describe('the log of a server', () => {
 
     let text = readAll(fd);
     while (text === '') {
-      await new Promise(setImmediate);
+      await pollPause();
       text = readAll(fd);
     }
 
@@ -135,7 +136,7 @@ describe('a server whose log', () => {
     closeSync(blocking);
     let output = readAll(fd);
     while (!output.includes('Ctrl-C')) {
-      await new Promise(setImmediate);
+      await pollPause();
       output += readAll(fd);
     }
 

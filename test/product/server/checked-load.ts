@@ -17,8 +17,11 @@ export class CheckedLoad {
   readonly #cluster: Cluster;
   readonly #clients: Clients;
 
-  /** Starts clients that put, get and delete keys on the running servers, almost without pauses. */
-  constructor(cluster: Cluster, names: readonly string[]) {
+  /**
+   * Starts clients that put, get and delete keys on the running servers. By default they hardly pause, and
+   * take all the CPU time that they get.
+   */
+  constructor(cluster: Cluster, names: readonly string[], { maxThinkMs = 1 } = {}) {
     this.#cluster = cluster;
     this.#clients = new Clients({
       seed: 1,
@@ -26,7 +29,7 @@ export class CheckedLoad {
       endpoints: names.map((name) => cluster.endpointOf(name)),
       isUp: (endpoint) => names.some((name) => cluster.endpointOf(name) === endpoint && cluster.isUp(name)),
       timeoutMs: HUNG_MS,
-      maxThinkMs: 1,
+      maxThinkMs,
       staleShare: 0,
     });
     onTestFinished(async () => {

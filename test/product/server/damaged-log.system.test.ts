@@ -18,8 +18,8 @@ beforeEach(async ({ task }) => {
 /** Starts the cluster, and writes until there is enough log to corrupt. */
 async function loadedCluster(): Promise<CheckedLoad> {
   await cluster.start();
-  const load = new CheckedLoad(cluster, cluster.names);
-  await load.awaitPuts(300);
+  const load = new CheckedLoad(cluster, cluster.names, { maxThinkMs: 50 });
+  await load.awaitPuts(100);
   return load;
 }
 

@@ -13,7 +13,7 @@ import { eventually, HUNG_MS } from './eventually.ts';
 import { PROGRAM } from './server-process.ts';
 
 const CALL_TIMEOUT_MS = 1500;
-const MAX_THINK_MS = 10;
+const MAX_THINK_MS = 100;
 
 export class DiskedCluster {
   readonly clients: Clients;

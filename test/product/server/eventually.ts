@@ -3,6 +3,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 const POLL_MS = 5;
+/** The pause between two requests. Each costs the client and the server about a millisecond of CPU time. */
+export const RETRY_MS = 40;
 
 /**
  * Ends a test that hangs. It is long, because a busy machine can take many times as long as an idle one, and
@@ -39,7 +41,7 @@ const UNAVAILABLE = /etcdserver: (no leader|request timed out)/;
 export async function whenAvailable<Result>(
   call: () => Promise<Result>,
   temporary = UNAVAILABLE,
-  pollMs = POLL_MS,
+  pollMs = RETRY_MS,
 ): Promise<Result> {
   for (const end = performance.now() + HUNG_MS; ; await pause(pollMs)) {
     try {

@@ -1,8 +1,9 @@
 /** Single calls to the JSON gateway of a server. */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { Gateway, type StoredKey } from '../../../tools/verification/torture/gateway.ts';
 import type { Outcome } from '../../../tools/verification/workload/store.ts';
-import { HUNG_MS, pollPause, whenAvailable } from './eventually.ts';
+import { HUNG_MS, RETRY_MS, whenAvailable } from './eventually.ts';
 
 type Send<Result> = (gateway: Gateway) => Promise<Outcome<Result>>;
 
@@ -27,7 +28,7 @@ export const putKey = (endpoint: string, key: string, value: string) =>
  * machine, leaves its outcome unknown.
  */
 export async function putForSure(endpoint: string, key: string, value: string): Promise<void> {
-  while ((await putKey(endpoint, key, value)).kind !== 'ok') await pollPause();
+  while ((await putKey(endpoint, key, value)).kind !== 'ok') await pause(RETRY_MS);
 }
 
 /** A linearizable read of all keys with this prefix. */

@@ -29,6 +29,7 @@ async function shrinkToOne(load: CheckedLoad): Promise<string> {
     const [other = ''] = left.filter((name) => name !== leader);
     await cluster.remove(await cluster.idOf(leader, other), other);
     expect(await cluster.server(leader).ended).toMatchObject({ code: 3, signal: null });
+    expect(cluster.server(leader).output).toContain('has been removed from the cluster and stops');
     left = left.filter((name) => name !== leader);
     await load.awaitPuts(putsPerStep);
   }
@@ -37,7 +38,7 @@ async function shrinkToOne(load: CheckedLoad): Promise<string> {
 
 it('a cluster grows from one server to seven and shrinks back, and loses nothing acknowledged', async () => {
   await cluster.launch('a', 'new', ['a']).listening();
-  const load = new CheckedLoad(cluster, names);
+  const load = new CheckedLoad(cluster, names, { maxThinkMs: 200 });
 
   await growToSeven(load);
   expect(await cluster.members('g')).toHaveLength(7);

@@ -1,8 +1,8 @@
 /** The program and the commands of docs/library/kubernetes.md work with the manifest for the library. */
 
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { backUp } from '../../../runtime/node/backup/back-up.ts';
 import type { AdminStatus } from '../../../runtime/node/client-port/admin/admin-status.ts';
 import { openNode } from '../../../runtime/node/open/open-node.ts';
@@ -35,8 +35,12 @@ process.stdin.resume();
 while (!process.stdin.readableEnded) {
   await openMachine(client, 'inventory').commands.restock('pear');
   console.log('written');
+  await new Promise((resolve) => setTimeout(resolve, 25));
 }
 await client.close();`;
+
+const imageDirectory = newDirectory(afterAll);
+let imageFiles: Record<string, string> | undefined;
 
 /** Returns the files in the working directory of the image. */
 function buildImage(directory: string): Record<string, string> {
@@ -49,7 +53,12 @@ function buildImage(directory: string): Record<string, string> {
   const command = `#!/bin/sh\nexec node ${PROGRAM} "$@"\n`;
   writeFileSync(join(directory, 'node_modules/.bin/raftchart'), command, { mode: 0o755 });
   const compiled = (name: string) => readFileSync(join(directory, 'docs/library', name), 'utf8');
-  return { 'pod.js': compiled('pod.js'), 'inventory.js': compiled('inventory.js'), 'writer.js': writer };
+  return {
+    'pod.js': compiled('pod.js'),
+    'inventory.js': compiled('inventory.js'),
+    'writer.js': writer,
+    'package.json': '{ "type": "module" }',
+  };
 }
 
 /** An installation of the manifest, and what its operator does. */
@@ -64,7 +73,11 @@ class Shop {
 
   static async install(): Promise<Shop> {
     const directory = newDirectory();
-    const shop = new Shop(await LocalPods.prepare(manifest, directory, buildImage(directory)), directory);
+    imageFiles ??= buildImage(imageDirectory);
+    symlinkSync(join(imageDirectory, 'node_modules'), join(directory, 'node_modules'));
+    const pods = await LocalPods.prepare(manifest, directory, imageFiles);
+    pods.variables = { NODE_COMPILE_CACHE: join(imageDirectory, 'compile-cache') };
+    const shop = new Shop(pods, directory);
     await shop.follow('Install');
     return shop;
   }
@@ -90,7 +103,7 @@ class Shop {
       status = await this.admin('status');
       return status?.members.filter(({ role, isConnected }) => role === 'learner' || !isConnected);
     };
-    await expect.poll(unsettled).toEqual([]);
+    await expect.poll(unsettled, { interval: 500 }).toEqual([]);
     return status?.members.map(({ id }) => id).toSorted() ?? [];
   }
 
@@ -202,6 +215,8 @@ async function backUpBesideOldFiles(shop: Shop): Promise<void> {
 
   expect(afterFailure).toEqual(old);
   expect(shop.backups()).toEqual([...old.slice(-13), expect.stringMatching(/^shop-\d{8}T\d{6}Z\.backup$/)]);
+  // A restore starts a process to verify each file. One shows that it skips those that are damaged.
+  for (const name of old.slice(-13, -1)) rmSync(join(shop.pods.volume('shop-backups'), name));
 }
 
 async function loseTwoVolumes(shop: Shop): Promise<void> {

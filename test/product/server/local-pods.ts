@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { freePortRun } from '../../../runtime/server/command-line/start/cluster-ports.ts';
 import { TestProcess } from '../../setup/test-process.ts';
-import { eventually } from './eventually.ts';
+import { eventually, RETRY_MS } from './eventually.ts';
 
 type Labels = Readonly<Record<string, string>>;
 type ProbeName = 'startupProbe' | 'readinessProbe' | 'livenessProbe';
@@ -158,13 +158,14 @@ export class LocalPods {
   }
 
   async ready(pod: string): Promise<void> {
+    const passes = async (name: ProbeName) => {
+      if (await this.probe(pod, name)) return true;
+      const { running } = this.current(pod);
+      if (running.hasEnded) throw running.failure();
+      return false;
+    };
     for (const name of ['startupProbe', 'readinessProbe'] as const)
-      await eventually(`${pod} passes its ${name}`, async () => {
-        if (await this.probe(pod, name)) return true;
-        const { running } = this.current(pod);
-        if (running.hasEnded) throw running.failure();
-        return false;
-      });
+      await eventually(`${pod} passes its ${name}`, () => passes(name), { pollMs: RETRY_MS });
     this.#ready.add(pod);
     this.#publishNames();
   }
@@ -199,7 +200,6 @@ export class LocalPods {
     const env = {
       PATH: `${this.#directory}:${dirname(process.execPath)}:${process.env.PATH}`,
       NODE_OPTIONS: `--require ${join(this.#directory, 'resolver.cjs')}`,
-      NODE_COMPILE_CACHE: join(this.#directory, 'compile-cache'),
       HOSTNAME: pod,
       ...Object.fromEntries(Object.entries(this.variables).map(([name, value]) => [name, localize(value)])),
       ...Object.fromEntries((container.env ?? []).map((each) => [each.name, this.#valueOf(each)])),

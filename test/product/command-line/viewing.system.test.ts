@@ -2,9 +2,10 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { repository } from '../../../tools/build/repository.ts';
-import { newDirectory } from '../../setup/new-directory.ts';
+import { type AtEnd, newDirectory } from '../../setup/new-directory.ts';
+import { Cleanups } from '../server/cleanups.ts';
 import { RaftchartProcess, run } from './raftchart-process.ts';
 
 /** Long enough for a busy machine. */
@@ -14,11 +15,11 @@ const longTimeout = ['--timeout', '60'];
  * Starts a cluster, and returns an endpoint. Its timeouts are long, so that it keeps its leader on a busy
  * machine.
  */
-async function startCluster(): Promise<string> {
-  const dataDir = join(newDirectory(), 'data');
+async function startCluster(atEnd: AtEnd): Promise<string> {
+  const dataDir = join(newDirectory(atEnd), 'data');
   const timers = ['--election-timeout', '3000', '--heartbeat-interval', '100'];
   const words = ['start', '--base-port', '0', '--data-dir', dataDir, '--json', ...timers];
-  const cluster = new RaftchartProcess(words);
+  const cluster = new RaftchartProcess(words, {}, atEnd);
   await cluster.until(() => cluster.events.some(({ event }) => event === 'ready'));
   pids = new Map(
     cluster.events.flatMap(({ name, pid }) => (name === undefined ? [] : [[name, Number(pid)]])),
@@ -39,9 +40,14 @@ const membersIn = (status: Readonly<Record<string, unknown>> | undefined) =>
   (status?.members ?? []) as readonly PrintedMember[];
 
 describe('raftchart top', () => {
-  it('--once shows a whole cluster, given the address of one server', async () => {
-    const endpoint = await startCluster();
+  let endpoint = '';
+  const cleanups = new Cleanups();
+  beforeAll(async () => {
+    endpoint = await startCluster(cleanups.add);
+  });
+  afterAll(() => cleanups.run());
 
+  it('--once shows a whole cluster, given the address of one server', async () => {
     const { code, stdout } = await run(
       'top',
       '--once',
@@ -69,8 +75,7 @@ describe('raftchart top', () => {
   });
 
   it('--json prints each status, and shows that a paused server does not respond', async () => {
-    const endpoint = await startCluster();
-    const words = ['top', '--json', '--interval', '0.05', '--timeout', '3', '--endpoints', endpoint];
+    const words = ['top', '--json', '--interval', '0.25', '--timeout', '3', '--endpoints', endpoint];
     const live = new RaftchartProcess(words);
     const last = () => membersIn(live.events.at(-1));
     const isComplete = () => last().length === 3 && last().every(({ silence }) => silence === null);
@@ -102,14 +107,14 @@ describe('raftchart top', () => {
   });
 
   it('rejects invalid endpoints and intervals', async () => {
-    const [endpoint, interval] = await Promise.all([
+    const [address, interval] = await Promise.all([
       run('top', '--endpoints', 'localhost'),
       run('top', '--interval', 'often'),
     ]);
 
-    expect(endpoint.stderr).toContain('"http://localhost" is not a URL of the form http://host:port');
+    expect(address.stderr).toContain('"http://localhost" is not a URL of the form http://host:port');
     expect(interval.stderr).toContain('"often" is not a number from 0.05 to 86400.');
-    expect([endpoint.code, interval.code]).toEqual([2, 2]);
+    expect([address.code, interval.code]).toEqual([2, 2]);
   });
 });
 

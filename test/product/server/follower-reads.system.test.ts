@@ -1,16 +1,13 @@
 /** Read-your-writes for a client that uses only one follower. */
 
-import { beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { keysBelow, putForSure, putKey, valueHere } from './gateway-client.ts';
 import { ProcessCluster } from './process-cluster.ts';
 
-let cluster: ProcessCluster;
-beforeEach(async () => {
-  cluster = await ProcessCluster.prepare();
-});
+const cluster = await ProcessCluster.prepare(['n1', 'n2', 'n3'], afterAll);
+beforeAll(() => cluster.start());
 
 async function followerEndpoint(): Promise<string> {
-  await cluster.start();
   const [follower] = cluster.othersThan(await cluster.leader());
   return cluster.endpointOf(follower as string);
 }

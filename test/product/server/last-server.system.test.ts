@@ -43,27 +43,21 @@ async function snapshotOf(name: string): Promise<string> {
   return await response.text();
 }
 
-it('serves no snapshot and no serializable read that lacks acknowledged writes', async () => {
+it('saves everything while it is stopped, and then serves no snapshot or read that lacks a write', async () => {
   await cluster.until('a sends a snapshot', async () => (await snapshotOf('a')).includes('"blob"'));
   await killAll();
+  const file = `${cluster.dataDirOf('a')}.db`;
 
+  const { server, revision } = await saveDirectory(cluster.dataDirOf('a'), file);
   await cluster.launch('a', 'new', voters).listening();
 
+  expect([server, revision]).toEqual(['a', snapshotStatus(file).revision]);
+  expect(snapshotStatus(file).totalKey).toBe(3);
   expect(await snapshotOf('a')).toContain('only a leader knows whether its data is complete');
   await expect(valueHere(cluster.endpointOf('a'), 'k')).rejects.toThrow('etcdserver: no leader');
   await cluster.launch('b', 'new', voters).listening();
   await cluster.until('a has recovered', async () => (await snapshotOf('a')).includes('"blob"'));
   expect(await valueHere(cluster.endpointOf('a'), 'k')).toBe('value of k');
-});
-
-it('saves everything from its directory when it is stopped', async () => {
-  await killAll();
-  const file = `${cluster.dataDirOf('a')}.db`;
-
-  const { server, revision } = await saveDirectory(cluster.dataDirOf('a'), file);
-
-  expect([server, revision]).toEqual(['a', snapshotStatus(file).revision]);
-  expect(snapshotStatus(file).totalKey).toBe(3);
 });
 
 it('becomes a new cluster with --force-new-cluster, rejects the lost ones and grows again', async () => {

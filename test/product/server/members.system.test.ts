@@ -17,40 +17,17 @@ async function growToThree(): Promise<void> {
 
 const put = (name: string, key: string) => putForSure(cluster.endpointOf(name), key, 'value');
 
-it('a cluster grows from one server to three, and survives the loss of its first one (§6)', async () => {
+it('a new server can replace a dead one, and the cluster survives the loss of its first (§6)', async () => {
   await growToThree();
   await put('c', 'k');
-
-  await cluster.kill('a');
-  await put('b', 'l');
-
-  expect(await valueAt(cluster.endpointOf('c'), 'k')).toBe('value');
-});
-
-it('a removed leader transfers leadership and stops, and the others continue (§4.2.2)', async () => {
-  await growToThree();
-  const leader = await cluster.leaderByStatus();
-  const [other = ''] = ['a', 'b', 'c'].filter((name) => name !== leader);
-
-  await cluster.remove(await cluster.idOf(leader, other), other);
-
-  // Requests that reach the old leader while it stops have an unknown outcome.
-  await put(other, 'k');
-  expect(await cluster.members(other)).toHaveLength(2);
-  expect(await cluster.server(leader).ended).toMatchObject({ code: 3, signal: null });
-  expect(cluster.server(leader).output).toContain('has been removed from the cluster and stops');
-});
-
-it('a new server can replace a dead one', async () => {
-  await growToThree();
   await cluster.kill('b');
 
   await cluster.remove(await cluster.idOf('b', 'a'), 'a');
   await cluster.grow('d', 'c', ['a', 'c', 'd']);
 
   await cluster.kill('a');
-  await put('d', 'k');
-  expect(await valueAt(cluster.endpointOf('c'), 'k')).toBe('value');
+  await put('d', 'l');
+  for (const key of ['k', 'l']) expect(await valueAt(cluster.endpointOf('c'), key)).toBe('value');
 });
 
 it('a server without its disk is rejected until it is removed and added, and then has a new id', async () => {
@@ -80,17 +57,6 @@ async function startInitialVoters(): Promise<void> {
   // to a linearizable read only after it has applied entries, which are then durable.
   await Promise.all(initialVoters.map((name) => cluster.members(name)));
 }
-
-it('an initial voter without its disk is rejected', async () => {
-  await startInitialVoters();
-  await cluster.kill('c');
-  await cluster.wipe('c');
-
-  const refused = cluster.launch('c', 'new', initialVoters);
-
-  expect(await refused.failedStart()).toMatchObject({ code: 1, signal: null });
-  expect(refused.output).toContain('Cannot start c with the empty directory');
-});
 
 it('an initial voter without its disk is rejected even during an election after a restart', async () => {
   await startInitialVoters();

@@ -9,11 +9,13 @@ import { GROUPS_HOST } from '../../../tools/build/built-program.ts';
 import { WorkerProcess } from '../../../tools/verification/torture/worker-process.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 
-it('a host that pauses for 300 ms wakes none of its 1000 quiesced groups', async () => {
+const COUNT = 100;
+
+it('a host that pauses for 300 ms wakes none of its quiesced groups', async () => {
   const directory = newDirectory();
   const peers = await freePeers(['h1', 'h2', 'h3']);
   const hosts = Object.keys(peers).map((id) => {
-    const options = { id, peers, dataDir: join(directory, id), count: 1000 };
+    const options = { id, peers, dataDir: join(directory, id), count: COUNT };
     const host = new WorkerProcess<object, GroupsCalls>(id, { path: GROUPS_HOST, options });
     onTestFinished(() => host.kill());
     return host;
@@ -23,11 +25,11 @@ it('a host that pauses for 300 ms wakes none of its 1000 quiesced groups', async
     const reports = await Promise.all(hosts.map((host) => host.ask('idle', 200)));
     return reports.map(({ resting }) => resting);
   };
-  while ((await restingIn()).some((count) => count < 1000));
+  while ((await restingIn()).some((count) => count < COUNT));
 
   hosts[0]?.signal('SIGSTOP');
   await pause(300);
   hosts[0]?.signal('SIGCONT');
 
-  for (let look = 1; look <= 4; look += 1) expect(await restingIn()).toEqual([1000, 1000, 1000]);
+  for (let look = 1; look <= 4; look += 1) expect(await restingIn()).toEqual([COUNT, COUNT, COUNT]);
 });

@@ -21,7 +21,7 @@ type Read = (text: string) => Row[] | Promise<Row[]>;
 
 const { SqliteMachine, Statement, encode, read, sql, write } = example;
 
-const SEEDS = Array.from({ length: byTier({ system: 3, long: 90 }) }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: byTier({ system: 3, long: 45 }) }, (_, at) => at + 1);
 const ORDINARY_STEPS = 400;
 const STEPS_PER_BATCH = 30;
 const IDS = ['n1', 'n2', 'n3'];

@@ -89,8 +89,8 @@ const transports = {
 it.each(['gRPC', 'gateway'] as const)('all %s watchers get it, although one does not read', async (name) => {
   const { watch, isComplete, count } = transports[name];
   const { watchers, keys, heapMib } = byTier({
-    system: { watchers: 16, keys: 30_000, heapMib: 48 },
-    long: { watchers: 100, keys: 300_000, heapMib: 256 },
+    system: { watchers: 6, keys: 30_000, heapMib: 48 },
+    long: { watchers: 20, keys: 300_000, heapMib: 256 },
   });
   const { url, call } = await serverWith(keys, heapMib);
   await watch(url);

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, test } from 'vitest';
 import { ETCD_35, requireEtcd35 } from '../../setup/programs.ts';
+import { Cleanups } from '../server/cleanups.ts';
 import type { Observations } from './observations.ts';
 import type { Scenario } from './scenario.ts';
 import { ETCD, type Product, RAFTCHART, System } from './system.ts';
@@ -28,10 +29,12 @@ export const rows = readDifferences();
 const without = (names: readonly string[], observations: Observations) =>
   Object.fromEntries(Object.entries(observations).filter(([name]) => !names.includes(name)));
 
+let etcdVersion: string | undefined;
+
 /** Debian chooses the patch release. raftchart follows 3.5.30, and before 3.5.28 any user could compact. */
 function asOfFollowedRelease(observations: Observations): Observations {
-  const printed = execFileSync(join(ETCD_35, 'etcd'), ['--version'], { encoding: 'utf8' });
-  const [installed = '', patch] = /3\.5\.(\d+)/.exec(printed) ?? [];
+  etcdVersion ??= execFileSync(join(ETCD_35, 'etcd'), ['--version'], { encoding: 'utf8' });
+  const [installed = '', patch] = /3\.5\.(\d+)/.exec(etcdVersion) ?? [];
   const entries = Object.entries(observations).map(([name, value]) => {
     if (Number(patch) < 28 && name.endsWith('secret compact 2') && name.includes('ann'))
       return [name, 'etcdserver: permission denied'];
@@ -41,13 +44,9 @@ function asOfFollowedRelease(observations: Observations): Observations {
 }
 
 export function describeScenarios(scenarios: readonly Scenario[]): void {
-  const endsOfFile: (() => unknown)[] = [];
-  afterAll(async () => {
-    for (const end of endsOfFile.reverse()) await end();
-  });
-  const [raftchartOfAll, etcdOfAll] = [RAFTCHART, ETCD].map(
-    (product) => new System(product, (end) => void endsOfFile.push(end)),
-  );
+  const ofFile = new Cleanups();
+  afterAll(() => ofFile.run());
+  const [raftchartOfAll, etcdOfAll] = [RAFTCHART, ETCD].map((product) => new System(product, ofFile.add));
   const ofAllScenarios = { raftchart: raftchartOfAll, etcd: etcdOfAll };
 
   // Most of the time goes to election timeouts and TTLs, so the scenarios overlap.
@@ -59,10 +58,19 @@ export function describeScenarios(scenarios: readonly Scenario[]): void {
       const row = rows.find(({ area }) => area === title);
       const claimOf = ({ name }: Product) => (row === undefined ? {} : claims[row[name]]) ?? {};
       const observeOn = async (product: Product) => {
-        const system = new System(product, context.onTestFinished, ofAllScenarios[product.name]);
-        return observe(system, claimOf(product)).catch((cause: unknown) => {
+        const cleanups = new Cleanups();
+        context.onTestFinished(() => cleanups.run());
+        try {
+          return await observe(
+            new System(product, cleanups.add, ofAllScenarios[product.name]),
+            claimOf(product),
+          );
+        } catch (cause) {
           throw new Error(`The scenario failed on ${product.name}: ${cause}`, { cause });
-        });
+        } finally {
+          // These servers would otherwise take CPU time until the slower product is done.
+          await cleanups.run();
+        }
       };
 
       const runs = [observeOn(RAFTCHART), observeOn(ETCD).then(asOfFollowedRelease)] as const;

@@ -1,6 +1,6 @@
 /** Most of these scenarios start several servers of each product, and wait for elections. */
 
 import { describeScenarios } from './compare.ts';
-import { memberScenarios } from './member-scenarios.ts';
+import { memberScenarios, SAMPLE } from './member-scenarios.ts';
 
-describeScenarios(memberScenarios);
+describeScenarios(memberScenarios.filter(({ title }) => !SAMPLE.includes(title)));

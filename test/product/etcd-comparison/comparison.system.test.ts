@@ -1,4 +1,4 @@
-/** raftchart and etcd behave alike. The long tier runs all scenarios of members. */
+/** raftchart and etcd behave alike. The long tier runs the other scenarios of members. */
 
 import { expect, test } from 'vitest';
 import { authScenarios } from './auth-scenarios.ts';
@@ -6,7 +6,7 @@ import { backupScenarios } from './backup-scenarios.ts';
 import { describeScenarios, rows } from './compare.ts';
 import { flagScenarios } from './flag-scenarios.ts';
 import { leaseScenarios } from './lease-scenarios.ts';
-import { memberScenarios } from './member-scenarios.ts';
+import { memberScenarios, SAMPLE } from './member-scenarios.ts';
 import { storeScenarios } from './store-scenarios.ts';
 import { tlsScenarios } from './tls-scenarios.ts';
 
@@ -29,16 +29,6 @@ test('each row of the table has a scenario that checks both of its cells, and ea
   ))
     expect(ofRaftchart).not.toEqual(ofEtcd);
 });
-
-/** The differences without a quorum or with an alarm, and one scenario in which a member joins. */
-const SAMPLE = [
-  'Restart without a quorum',
-  'Transaction with only comparisons',
-  'Call without a quorum',
-  'New watch that requires a leader, while there is none',
-  'CORRUPT alarm',
-  'Learner',
-];
 
 test('the sample names only existing scenarios', () => {
   expect(memberScenarios.map(({ title }) => title)).toEqual(expect.arrayContaining(SAMPLE));

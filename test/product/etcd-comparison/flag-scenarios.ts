@@ -97,10 +97,13 @@ export const flagScenarios: readonly Scenario[] = [
     },
   },
   {
-    title: '--max-request-bytes allows values of up to 10 MiB, which reach the other members',
+    title: '--max-request-bytes lets values of up to 10 MiB reach another member, and a token may contain =',
     both: { storedBytes: 10_485_000, above: 'InvalidArgument: etcdserver: request is too large' },
     async observe(system) {
-      const [first, second] = await system.cluster(2, { 'max-request-bytes': '10485760' });
+      const [first, second] = await system.cluster(2, {
+        'max-request-bytes': '10485760',
+        'initial-cluster-token': 'c2VjcmV0IQ==',
+      });
       const put = (size: number) => retried(() => first.api.kv.put({ key, value: Buffer.alloc(size) }));
       await put(10_485_000);
       const { kvs } = await retried(() => second.api.kv.range({ key }));
@@ -114,14 +117,6 @@ export const flagScenarios: readonly Scenario[] = [
       const server = await system.single({ 'auth-token-ttl': '0' });
       await enableAuth(server);
       return { put: await outcome(server.api.kv.put({ key }, await login(server, 'ann', 'secret'))) };
-    },
-  },
-  {
-    title: 'the cluster token may contain =',
-    both: { put: 'OK\n' },
-    async observe(system) {
-      const [server] = await system.cluster(2, { 'initial-cluster-token': 'c2VjcmV0IQ==' });
-      return { put: await retried(() => server.etcdctl('put k v')) };
     },
   },
   {

@@ -60,6 +60,16 @@ async function zerosInStatus({ api }: Server): Promise<string[]> {
   return Object.entries(numbers).flatMap(([name, value]) => (value === 0n ? [name] : []));
 }
 
+/** For the system tier: the differences without a quorum or with an alarm, and one scenario in which a member joins. */
+export const SAMPLE = [
+  'Restart without a quorum',
+  'Transaction with only comparisons',
+  'Call without a quorum',
+  'New watch that requires a leader, while there is none',
+  'CORRUPT alarm',
+  'Learner',
+];
+
 export const memberScenarios: readonly Scenario[] = [
   {
     title: 'three servers bootstrap a cluster, move the leader, and restart one by one',

@@ -29,7 +29,7 @@ export const normalized = (output: string) =>
     .replaceAll(/[\d.]+[µm]?s\b/g, 'TIME')
     .trim();
 
-const POLL_MS = 100;
+const POLL_MS = 200;
 
 /** Repeats `find` until it returns neither undefined nor false. */
 export const until = <Found>(what: string, find: () => Promise<Found | undefined | false>) =>

@@ -26,7 +26,8 @@ export const RAFTCHART: Product = {
 
 export const ETCD: Product = {
   name: 'etcd',
-  serve: [join(ETCD_35, 'etcd')],
+  // Each call of etcdctl with a user logs in, which takes 100 ms at the default cost.
+  serve: [join(ETCD_35, 'etcd'), '--bcrypt-cost=4'],
   utility: [join(ETCD_35, 'etcdutl')],
   backupFlags: {},
 };

@@ -60,7 +60,7 @@ async function zerosInStatus({ api }: Server): Promise<string[]> {
   return Object.entries(numbers).flatMap(([name, value]) => (value === 0n ? [name] : []));
 }
 
-/** For the system tier: the differences without a quorum or with an alarm, and one scenario in which a member joins. */
+/** For the system tier: the differences without a quorum or with an alarm, and a member that joins. */
 export const SAMPLE = [
   'Restart without a quorum',
   'Transaction with only comparisons',

@@ -43,7 +43,7 @@ async function snapshotOf(name: string): Promise<string> {
   return await response.text();
 }
 
-it('saves everything while it is stopped, and then serves no snapshot or read that lacks a write', async () => {
+it('saves everything when stopped, and then serves no snapshot or read that lacks a write', async () => {
   await cluster.until('a sends a snapshot', async () => (await snapshotOf('a')).includes('"blob"'));
   await killAll();
   const file = `${cluster.dataDirOf('a')}.db`;

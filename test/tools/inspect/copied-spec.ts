@@ -38,17 +38,3 @@ export class CopiedSpec {
     rmSync(this.folder, { recursive: true, force: true });
   }
 }
-
-/** Every candidate gets a vote, even if its log lacks committed entries. */
-export function believeEveryLog(spec: CopiedSpec): void {
-  spec.edit(
-    'spec/rules/election-restriction.ts',
-    'return event.lastLogIndex >= lastLogIndex(state);',
-    'return event.lastLogIndex >= lastLogIndex(state) || true;',
-  );
-  spec.edit(
-    'spec/rules/election-restriction.ts',
-    'return event.lastLogTerm > ownTerm;',
-    'return event.lastLogTerm > ownTerm || true;',
-  );
-}

@@ -1,11 +1,12 @@
 /** A copy of the repository in which `npm run inspect -- --watch` runs. */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../../../tools/build/repository.ts';
+import { BUILT_PAGE } from '../../../tools/inspect/built-page.ts';
 import { Subprocess } from '../../../tools/lib/subprocess.ts';
-import { CopiedSpec } from './copied-spec.ts';
+import { CopiedSpec } from '../../tools/inspect/copied-spec.ts';
 
 export const CHART = 'spec/machines/follower.ts';
 export const RESULTS = [/path tests.*\n/i, /First verdict|VIOLATION|NOT SHOWN/];
@@ -22,6 +23,8 @@ export class WatchedCopy {
         stdio: 'pipe',
       });
     writeFileSync(join(this.#spec.folder, CHART), chart);
+    mkdirSync(join(this.#spec.folder, 'dist'));
+    symlinkSync(BUILT_PAGE, join(this.#spec.folder, 'dist/inspect'), 'junction');
     this.#watch = this.start('tools/inspect/main.ts', '--watch', '--port', '0', '--endpoints', '');
   }
 
@@ -30,6 +33,11 @@ export class WatchedCopy {
     const copy = new WatchedCopy(chart);
     await copy.#watch.until(() => copy.#watch.stdout.includes('Ctrl-C'));
     return copy;
+  }
+
+  /** The address of the inspector, as it is printed. */
+  get address(): string {
+    return String(/The inspector is at (\S+)/.exec(this.#watch.stdout)?.[1]);
   }
 
   start(...words: string[]): Subprocess {
@@ -53,8 +61,13 @@ export class WatchedCopy {
     });
   }
 
-  async close(): Promise<void> {
+  /** Ends the watcher and its checks, and keeps the copy. */
+  async stop(): Promise<void> {
     await this.#watch.end('SIGTERM');
+  }
+
+  async close(): Promise<void> {
+    await this.stop();
     this.#spec.remove();
   }
 }

@@ -3,14 +3,12 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from './eventually.ts';
-import { ShownCluster, type ShownPage, termOf } from './shown-cluster.ts';
+import { RARE_HEARTBEATS, ShownCluster, type ShownPage, termOf } from './shown-cluster.ts';
 
 let cluster: ShownCluster;
 
 beforeAll(async () => {
-  // With the default heartbeat, a busy machine produces steps faster than the page can draw them.
-  const timers = ['--election-timeout', '3000', '--heartbeat-interval', '500'];
-  cluster = await ShownCluster.start('--allow-faults', ...timers);
+  cluster = await ShownCluster.start('--allow-faults', ...RARE_HEARTBEATS);
 });
 
 afterAll(() => cluster.end());

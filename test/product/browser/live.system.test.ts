@@ -3,12 +3,12 @@ import { InspectorServer } from '../../../tools/inspect/serve/inspector-server.t
 import { putKey } from '../server/gateway-client.ts';
 import { eventually } from './eventually.ts';
 import { leavePage, sharedBrowser } from './opened-page.ts';
-import { ShownCluster } from './shown-cluster.ts';
+import { RARE_HEARTBEATS, ShownCluster } from './shown-cluster.ts';
 
 let cluster: ShownCluster;
 
 beforeAll(async () => {
-  cluster = await ShownCluster.start();
+  cluster = await ShownCluster.start(...RARE_HEARTBEATS);
 });
 
 afterAll(() => cluster.end());
@@ -16,7 +16,7 @@ afterAll(() => cluster.end());
 /** The first view says whether the cluster is fine. */
 describe('the view Health', () => {
   it('shows a member that does not answer, until it is back', async () => {
-    const { page, errors } = await cluster.openHealth();
+    const { page, errors } = await cluster.openFirstView();
     const headline = page.locator('.verdict h2');
     const returns = page.getByRole('cell', { name: 'n3 is back' });
 
@@ -36,7 +36,7 @@ describe('the view Health', () => {
   });
 
   it('counts the writes of clients', async () => {
-    const { page, errors } = await cluster.openHealth();
+    const { page, errors } = await cluster.openFirstView();
     const writes = page.locator('.writes .big');
 
     // One put for each look. A flood would keep the inspector busy with its trace, and delay its polls.
@@ -50,7 +50,7 @@ describe('the view Health', () => {
   });
 
   it('is one of three views, and keeps its sign when another is shown', async () => {
-    const { page, errors } = await cluster.openHealth();
+    const { page, errors } = await cluster.openFirstView();
     await page.locator('.verdict').waitFor();
 
     await page.keyboard.press('1');

@@ -10,6 +10,7 @@ import { TestProcess } from '../../setup/test-process.ts';
 import { eventually } from './eventually.ts';
 import { askEveryQuestion } from './offered-questions.ts';
 import { leavePage, openPage, sharedBrowser } from './opened-page.ts';
+import { RARE_HEARTBEATS, ShownCluster } from './shown-cluster.ts';
 
 /**
  * Runs the last command of the script, on free ports, and opens the address. The commands before it build
@@ -28,7 +29,15 @@ async function openStartedCluster() {
   return { cluster, ...(await openPage(browser, String(address))) };
 }
 
+/** The same cluster from the tests' bundle, which starts sooner. */
+async function openBundledCluster(...flags: readonly string[]) {
+  const cluster = await ShownCluster.start('--allow-faults', '--view', 'now', ...flags);
+  onTestFinished(() => cluster.end());
+  return cluster.openFirstView();
+}
+
 const caption = (page: Page) => page.locator('[aria-label=Introduction] .story').textContent();
+const slider = (page: Page) => page.locator('input[aria-label=Moment]');
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
 it('two clicks put a value and kill the leader, and the chart of another server reaches leader', async () => {
@@ -57,7 +66,7 @@ it('two clicks put a value and kill the leader, and the chart of another server 
 });
 
 it('every question has its answer: at first, after a put at a follower, and in an election', async () => {
-  const { page, errors } = await openStartedCluster();
+  const { page, errors } = await openBundledCluster(...RARE_HEARTBEATS);
   await eventually(() => caption(page)).toContain('Press Put');
   const leader = await page.getAttribute('[data-role=leader]', 'data-server');
   await askEveryQuestion(page);
@@ -69,7 +78,7 @@ it('every question has its answer: at first, after a put at a follower, and in a
   await eventually(() => caption(page)).toContain('hello=world is committed');
   expect(await page.textContent('body')).not.toMatch(/refuses hello|is refused/);
   await askEveryQuestion(page);
-  await page.getByRole('slider', { name: 'Moment' }).blur();
+  await slider(page).blur();
   while (!/gets hello/.test(await page.innerText('output[data-moment]')))
     await page.keyboard.press('ArrowLeft');
   expect((await askEveryQuestion(page)).join()).toMatch(/hello=world not committed|no response/);
@@ -80,7 +89,7 @@ it('every question has its answer: at first, after a put at a follower, and in a
   await eventually(() => page.locator('.entry.committed.noop').count()).toBeGreaterThan(1);
   // A step whose causes include the election shows that answer, and not the question. So go on to another.
   const askAtNextStep = async () => {
-    await page.getByRole('slider', { name: 'Moment' }).press('ArrowRight');
+    await slider(page).press('ArrowRight');
     return (await askEveryQuestion(page)).join();
   };
   await eventually(askAtNextStep).toMatch(/Why does n\d lead term/);
@@ -100,7 +109,7 @@ async function askThroughElection(page: Page): Promise<string> {
     return start.ownerDocument.querySelector('output[data-moment]').dataset.moment;
   });
   await page.locator(`output[data-moment]:not([data-moment="${first}"])`).waitFor();
-  await page.getByRole('slider', { name: 'Moment' }).fill(first);
+  await slider(page).fill(first);
   const told = [];
   for (;;) {
     told.push(await caption(page), ...(await askEveryQuestion(page)));
@@ -110,7 +119,7 @@ async function askThroughElection(page: Page): Promise<string> {
 }
 
 it('without a leader, the question why stays, and so does the error of a put after an election', async () => {
-  const { page } = await openStartedCluster();
+  const { page } = await openBundledCluster();
   await eventually(() => page.locator('[data-server]').count()).toBe(3);
 
   for (const id of ['n1', 'n2']) {

@@ -18,7 +18,7 @@ const answers: readonly (readonly [RegExp, string])[] = [
 
 /** Stops at the shown moment, and returns to it after each answer. Resolves with the questions. */
 export async function askEveryQuestion(page: Page): Promise<readonly string[]> {
-  const slider = page.getByRole('slider', { name: 'Moment' });
+  const slider = page.locator('input[aria-label=Moment]');
   // At the newest moment, the page follows the cluster, and a question may end before it is clicked.
   const moment = await slider.evaluate(({ value, max }) => String(Math.min(value, max - 1)));
   const asked: string[] = [];

@@ -103,10 +103,17 @@ const FEWER_FRAMES_SCRIPT = `{
   window.cancelAnimationFrame = (id) => (id < 0 ? clearTimeout(-id) : cancel(id));
 }`;
 
+/** Runs in the page. CSS animations end at once, because one of them takes a quarter of a processor. */
+const NO_ANIMATIONS_SCRIPT = `{
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync('* { animation-duration: 0s !important; transition-duration: 0s !important }');
+  document.adoptedStyleSheets = [sheet];
+}`;
+
 /** A page beside the shared one. The caller closes it. */
 export async function furtherPage(browser: Browser): Promise<Page> {
   const page = await browser.newPage();
-  await page.addInitScript(FEWER_FRAMES_SCRIPT);
+  await page.addInitScript(FEWER_FRAMES_SCRIPT + NO_ANIMATIONS_SCRIPT);
   page.setDefaultTimeout(HUNG_MS);
   return page;
 }

@@ -11,6 +11,7 @@ import { byTier } from '../../setup/tier.ts';
 import { putKey } from '../server/gateway-client.ts';
 import { eventually } from './eventually.ts';
 import { furtherPage, sharedBrowser } from './opened-page.ts';
+import { RARE_HEARTBEATS } from './shown-cluster.ts';
 import { mockStately } from './stately-site.ts';
 
 const read = (name: string) => readFileSync(join(repository, name), 'utf8');
@@ -48,7 +49,8 @@ const FAULTS = ['killed', 'stopped', 'refuses connections', 'unreachable', 'its 
 const NO_FAULT = /killed|not a majority|\bdown\b|last known|no data|not responding/;
 
 it('no page reports a fault until there is one, and then each reports what it knows', async () => {
-  const cluster = runScript('start', ['--base-port', '0', '--data-dir', newDirectory()]);
+  const timers = byTier({ system: RARE_HEARTBEATS, long: [] });
+  const cluster = runScript('start', ['--base-port', '0', '--data-dir', newDirectory(), ...timers]);
   const address = await cluster.until(() => /in a browser: (\S+)\n/.exec(cluster.stdout)?.[1]);
   await cluster.prints('All servers are ready');
   const endpoints = [...cluster.stdout.matchAll(/ pid \d+ +(http\S+)/g)].map(([, url]) => String(url));

@@ -6,6 +6,9 @@ import { RaftchartProcess } from '../command-line/raftchart-process.ts';
 import { eventually } from './eventually.ts';
 import { leavePage, type OpenedPage, openPage, sharedBrowser } from './opened-page.ts';
 
+/** With the default timers, a busy machine produces steps faster than the page can draw them. */
+export const RARE_HEARTBEATS = ['--election-timeout', '2000', '--heartbeat-interval', '400'];
+
 export interface ShownPage {
   readonly page: Page;
   readonly errors: readonly string[];
@@ -49,8 +52,8 @@ export class ShownCluster {
     return { page, errors, leader, term: await termOf(page, leader) };
   }
 
-  /** The first view that a user sees. */
-  async openHealth(): Promise<OpenedPage> {
+  /** The first view that a user sees: Health, unless `--view` names another. */
+  async openFirstView(): Promise<OpenedPage> {
     return openPage(this.#browser, await this.#address());
   }
 

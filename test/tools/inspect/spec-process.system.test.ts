@@ -1,12 +1,11 @@
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { GeneratorProcess, runTool } from '../../../tools/inspect/watch/spec-process.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
-import { CopiedSpec } from './copied-spec.ts';
 
 /** A program that starts another one, which returns all that it receives from this port. */
 function programWithChild(port: number): string {
@@ -39,18 +38,29 @@ it('a process ends together with those that it has started, such as the compiler
   expect(await isAnswering(socket.resume())).toBe(false);
 });
 
+/** It hangs in its first process, and responds in later ones. */
+const HANGING_GENERATOR = `
+const { existsSync, writeFileSync } = require('node:fs');
+process.on('message', () => {
+  if (existsSync('hangs')) return process.send({ isSuccess: true });
+  writeFileSync('hangs', '');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0);
+});`;
+
 it('a generator that hangs in an older save is replaced', async () => {
-  const spec = new CopiedSpec('copied');
-  const generator = new GeneratorProcess(spec.folder);
-  onTestFinished(() => generator.close().then(() => spec.remove()));
-  const loop = 'while (Number.isFinite(1));\nexport const follower';
-  spec.edit('spec/machines/follower.ts', 'export const follower', loop);
+  const root = newDirectory();
+  mkdirSync(join(root, 'tools/inspect/watch'), { recursive: true });
+  writeFileSync(join(root, 'tools/inspect/watch/warm-generator.ts'), HANGING_GENERATOR);
+  const generator = new GeneratorProcess(root);
+  onTestFinished(() => generator.close());
   const abort = new AbortController();
   const hanging = generator.run('generate', abort.signal);
+  await expect.poll(() => existsSync(join(root, 'hangs'))).toBe(true);
 
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
   abort.abort();
+  vi.runOnlyPendingTimers().useRealTimers();
 
   await expect(hanging).rejects.toThrow('SIGKILL');
-  spec.edit('spec/machines/follower.ts', loop, 'export const follower');
   expect(await generator.run('generate', new AbortController().signal)).toMatchObject({ isSuccess: true });
 });

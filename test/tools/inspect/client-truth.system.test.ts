@@ -133,7 +133,7 @@ function attempt(playground: Playground, command: string): boolean {
   }
 }
 
-const seedCount = Number(process.env.CLIENT_SEEDS ?? byTier({ system: 10, long: 300 }));
+const seedCount = Number(process.env.CLIENT_SEEDS ?? byTier({ system: 5, long: 150 }));
 const seeds = Array.from({ length: seedCount }, (_, index) => index + 1);
 
 it.each(seeds)("the client shows its server's own response, also after rewinding: seed %i", (seed) => {

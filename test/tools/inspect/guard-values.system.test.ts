@@ -17,6 +17,7 @@ import { takePhase } from '../../../tools/verification/search/phases.ts';
 import { recordRun } from '../../../tools/verification/search/record-run.ts';
 import { drawRound } from '../../../tools/verification/search/rounds.ts';
 import { RunEffects } from '../../../tools/verification/search/run-effects.ts';
+import { sampleOf } from '../../setup/tier.ts';
 
 /** Braces, names from the code, missing values, and long numbers without separators. */
 const UNREADABLE = /[{}[\]]|\bobject\b|undefined|nothing|NaN|null|[a-z][A-Z]|\d{5}|_/;
@@ -52,7 +53,7 @@ test.each(scenarios)('in %s', (name) => {
 
 const PHASES = 40;
 
-test.each([1, 2, 3, 4, 5, 6])('in the random run %i', async (seed) => {
+test.each(sampleOf([1, 2, 3, 4, 5, 6], { oneIn: 3 }))('in the random run %i', async (seed) => {
   const random = new SeededRandom(seed, 'run');
   const { settings, eventMix } = drawRound(random);
   const run = Run.start(settings, { core: generatedCore, effects: new RunEffects() });

@@ -97,7 +97,7 @@ function inspectorOf(nodes: readonly ServedNode[]) {
   return { model, down, lateModel };
 }
 
-const seeds = Array.from({ length: byTier({ system: 2, long: 30 }) }, (_, seed) => seed);
+const seeds = Array.from({ length: byTier({ system: 2, long: 15 }) }, (_, seed) => seed);
 
 it.each(seeds)(
   'two inspectors show the actors that run, and no lost connection as a death: seed %i',

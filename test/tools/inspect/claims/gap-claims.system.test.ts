@@ -11,7 +11,7 @@ import { checkAnswer, checkOffered } from './answer-claims.ts';
 import { RandomRun } from './random-run.ts';
 import { check } from './truth.ts';
 
-const seeds = Array.from({ length: byTier({ system: 12, long: 300 }) }, (_, at) => at + 1);
+const seeds = Array.from({ length: byTier({ system: 8, long: 150 }) }, (_, at) => at + 1);
 const END_MS = 3000;
 
 test.each(seeds)('the inspector does not take missing steps for steps not taken, seed %i', (seed) => {

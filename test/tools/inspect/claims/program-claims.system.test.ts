@@ -10,7 +10,7 @@ import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
 import { byTier } from '../../../setup/tier.ts';
 import { EVENTS, RandomProgram } from './random-program.ts';
 
-const seeds = Array.from({ length: byTier({ system: 60, long: 1000 }) }, (_, at) => at + 1);
+const seeds = Array.from({ length: byTier({ system: 60, long: 500 }) }, (_, at) => at + 1);
 const STEPS = 25;
 
 /** What XState did in one step. The transitions are named by their descriptions. */

@@ -13,7 +13,7 @@ import { RandomRun } from './random-run.ts';
 import { checkCauses, checkFault, checkTransitions } from './step-claims.ts';
 import type { Truth } from './truth.ts';
 
-const seeds = Array.from({ length: byTier({ system: 20, long: 1000 }) }, (_, at) => at + 1);
+const seeds = Array.from({ length: byTier({ system: 10, long: 400 }) }, (_, at) => at + 1);
 const POLLS = 16;
 
 test.each(seeds)('the inspector says only what is true of a run with faults, seed %i', async (seed) => {

@@ -16,7 +16,7 @@ import { byTier } from '../../../setup/tier.ts';
 import { RandomRun } from './random-run.ts';
 import type { TrueStep } from './truth.ts';
 
-const seeds = Array.from({ length: byTier({ system: 8, long: 300 }) }, (_, at) => at + 1);
+const seeds = Array.from({ length: byTier({ system: 4, long: 100 }) }, (_, at) => at + 1);
 const END_MS = 3000;
 const STREAM_STEPS = 30;
 

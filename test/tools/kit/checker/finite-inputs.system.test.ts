@@ -9,9 +9,10 @@ import { exploreSystem } from '../../../../tools/kit/checker/explore-system.ts';
 import { system } from '../../../../tools/kit/checker/index.ts';
 import type { System } from '../../../../tools/kit/checker/system.ts';
 import { SeededRandom } from '../../../../tools/lib/seeded-random.ts';
+import { byTier } from '../../../setup/tier.ts';
 import { SpecFixture } from '../../generate/spec-fixture.ts';
 
-const systems = 60;
+const systems = byTier({ system: 20, long: 60 });
 const states = ['a', 'b', 'c'];
 const eventType = "{ type: 'Put'; n: 0 | 1 | 2; isOn: boolean } | { type: 'Mark'; mode?: 'x' | 'y' }";
 /** Every value of that type. */

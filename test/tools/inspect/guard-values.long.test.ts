@@ -1,0 +1,3 @@
+/** Explains more random runs. */
+
+import './guard-values.system.test.ts';

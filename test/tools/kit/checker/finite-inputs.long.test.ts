@@ -1,0 +1,3 @@
+/** Compares more charts. */
+
+import './finite-inputs.system.test.ts';

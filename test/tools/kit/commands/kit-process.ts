@@ -7,22 +7,23 @@ import type { Ended } from './kit-projects.ts';
 const program = `
 const { runProjectCommand } = await import(process.argv[1]);
 process.on('message', async ({ folder, words }) => {
-  let text = '';
-  process.stdout.write = process.stderr.write = (part) => {
-    text += part;
-    return true;
-  };
+  const output = { stdout: '', stderr: '' };
+  for (const name of Object.keys(output))
+    process[name].write = (part) => {
+      output[name] += part;
+      return true;
+    };
   process.chdir(folder);
   const code = await runProjectCommand({ words, raftchart: '', hasOwnRaft: false });
-  process.send({ code, text });
+  process.send({ code, text: output.stdout + output.stderr });
 });`;
 
 export class KitProcess extends Subprocess {
   readonly #results: Ended[] = [];
 
-  /** `project` has the kit installed. */
-  constructor(project: string) {
-    const commands = join(project, 'node_modules/raftchart-kit/dist/tools/kit/commands/project-commands.js');
+  /** `kit` is the folder of the installed kit, or the repository. */
+  constructor(kit: string) {
+    const commands = join(kit, 'dist/tools/kit/commands/project-commands.js');
     const command = [process.execPath, '--input-type=module', '--eval', program, commands];
     super(command, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     this.child.on('message', (result: Ended) => this.#results.push(result));

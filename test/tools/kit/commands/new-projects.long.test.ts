@@ -1,13 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { KitProjects, runRaftchart } from './kit-projects.ts';
+import { KitProjects, runRaftchart, unpackTools } from './kit-projects.ts';
 
 it('a project made from Raft gets a safety violation from a scenario whose run is too rare for the search', async () => {
   const projects = await KitProjects.open();
   onTestFinished(() => projects.remove());
   projects.create('my-raft', '--from', 'raft');
   const raft = projects.install('my-raft');
+  unpackTools(raft);
   const path = join(raft, 'spec/rules/reconfiguration.ts');
   const original = readFileSync(path, 'utf8');
   const updatesOverlap = `changeIsUnderWay(state: ServerState, event: unknown): boolean {

@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { copyLockTemplate } from '../../../../tools/build/packages/templates.ts';
 import { repository } from '../../../../tools/build/repository.ts';
 import { nativeCompiler } from '../../../../tools/generate/native-compiler.ts';
@@ -14,6 +14,11 @@ const lock = 'tools/kit/templates/lock';
 const tests = 'test/tools/kit/generator';
 const sources = ['tools/kit/generator/templates', 'tools/kit/checker', 'tools/lib', 'runtime/base'];
 
+const v8Options = process.execArgv.filter((word) => /^--[\w-]+=\d+$/.test(word));
+
+const generatedLock = newDirectory(afterAll);
+beforeAll(() => copyLockTemplate(generatedLock));
+
 it.each(['xstate-oldest', 'xstate-newest'])(
   'generated code passes its tests and type check with %s',
   (version) => {
@@ -23,12 +28,14 @@ it.each(['xstate-oldest', 'xstate-newest'])(
     // Copies, because Node would resolve the imports of a link in the repository.
     for (const folder of [...sources, tests])
       cpSync(join(repository, folder), join(cwd, folder), { recursive: true });
-    copyLockTemplate(join(cwd, lock));
+    cpSync(generatedLock, join(cwd, lock), { recursive: true });
     const test = {
       include: [`${tests}/*.test.ts`],
       exclude: ['**/*.system.*'],
       testTimeout: 900_000,
       maxWorkers: 1,
+      isolate: false,
+      execArgv: v8Options,
     };
     const tsconfig = { extends: `./${lock}/tsconfig.json`, include: [`${lock}/program.ts`] };
     writeFileSync(join(cwd, 'vitest.config.mjs'), `export default ${JSON.stringify({ test })};`);
@@ -38,7 +45,7 @@ it.each(['xstate-oldest', 'xstate-newest'])(
       cwd,
       encoding: 'utf8',
     });
-    const checked = spawnSync(nativeCompiler, { cwd, encoding: 'utf8' });
+    const checked = spawnSync(nativeCompiler, ['--singleThreaded'], { cwd, encoding: 'utf8' });
 
     expect(tested.status, tested.stdout + tested.stderr).toBe(0);
     expect(checked.status, checked.stdout).toBe(0);

@@ -3,7 +3,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { repository } from '../../../tools/build/repository.ts';
+import { nativeCompiler } from '../../../tools/generate/native-compiler.ts';
 import { typeScriptBlocks } from '../../tidy/documents.ts';
 import type { SourceFile } from '../../tidy/source-file.ts';
 import { linkPackage } from './packed-package.ts';
@@ -36,7 +36,7 @@ export function compilePrograms(
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
   }
-  const tsc = join(repository, 'node_modules/typescript/bin/tsc');
-  execFileSync(process.execPath, [tsc, '--init'], { cwd: folder });
-  return spawnSync(process.execPath, [tsc, '--pretty', 'false'], { cwd: folder, encoding: 'utf8' }).stdout;
+  execFileSync(nativeCompiler, ['--init'], { cwd: folder });
+  const flags = ['--singleThreaded', '--pretty', 'false'];
+  return spawnSync(nativeCompiler, flags, { cwd: folder, encoding: 'utf8' }).stdout;
 }

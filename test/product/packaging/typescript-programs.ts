@@ -76,10 +76,14 @@ export const projects = {
   commonjs: { files: { 'program.cts': commonJs }, options: { module: 'commonjs', target: 'es2022' } },
 };
 
-/** The words for Node that start a compiler. The V8 options of the tests also suit the oldest one. */
-export function compilerWords(compiler: string): readonly string[] {
+/**
+ * The words for Node that start a compiler. The V8 options of the tests also suit the oldest one. The threads
+ * of the newest one would each resolve the same types.
+ */
+export function compilerWords(compiler: string, ...flags: readonly string[]): readonly string[] {
   const v8Options = process.execArgv.filter((word) => /^--[\w-]+=\d+$/.test(word));
-  return [...v8Options, join(repository, 'node_modules', compiler, 'bin/tsc')];
+  const threads = compiler === 'typescript' ? ['--singleThreaded'] : [];
+  return [...v8Options, join(repository, 'node_modules', compiler, 'bin/tsc'), ...flags, ...threads];
 }
 
 /**
@@ -100,13 +104,6 @@ export function compile(
     const settings = JSON.stringify({ compilerOptions, files: Object.keys(files) });
     writeFileSync(join(folder, 'tsconfig.json'), settings);
   }
-  const words = [
-    ...compilerWords(compiler),
-    '--build',
-    '--force',
-    '--pretty',
-    'false',
-    ...Object.keys(compiled),
-  ];
+  const words = compilerWords(compiler, '--build', '--force', '--pretty', 'false', ...Object.keys(compiled));
   return spawnSync(process.execPath, words, { cwd: installed, encoding: 'utf8' }).stdout;
 }

@@ -13,12 +13,31 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { versionsOf } from '../../../tools/build/packages/manifest.ts';
 import { repository } from '../../../tools/build/repository.ts';
 import { Subprocess } from '../../../tools/lib/subprocess.ts';
 import { isInstalled } from '../../setup/programs.ts';
-import { repositoryPaths } from '../../tidy/source-file.ts';
 
 const nodeFolder = join(repository, '.cache/windows-node');
+
+/** What the tests run and read. */
+const copied = [
+  ...['README.md', 'package-lock.json', 'tsconfig.json', 'spec', 'generated', 'runtime', 'tools'],
+  ...['bundle', 'inspect', 'spec', 'generated', 'runtime', 'tools'].map((name) => `dist/${name}`),
+];
+/** The other development packages are three quarters of an install. */
+const generatorPackages = [
+  '@biomejs/biome',
+  '@types/node',
+  'elkjs',
+  'esbuild',
+  'fast-wrap-ansi',
+  'ts-morph',
+  'tsx',
+  'typescript',
+  'ws',
+  'xstate',
+];
 
 /** Installs what is missing, if the machine has apt and micromamba. Returns false if it has not. */
 export function installWine(): boolean {
@@ -57,6 +76,8 @@ export class WindowsCheckout {
 
   /** Needs the npm registry, and dist/. */
   install(): void {
+    // Otherwise Wine would end after each program, and start its services anew for the next.
+    this.#call(this.#prefix, 'wineserver', '--persistent=120');
     this.#call(this.#prefix, 'wine', 'wineboot', '--init');
     this.#call(this.#prefix, 'wine', 'winecfg', '-v', 'win10');
     // Wine 8 lacks this library, which programs in Go and Rust need for random numbers.
@@ -65,11 +86,17 @@ export class WindowsCheckout {
     const library = 'drive_c/windows/system32/bcryptprimitives.dll';
     if (!existsSync(join(this.#prefix, library)))
       this.#call(this.#prefix, 'ld', '-m', 'i386pep', '--shared', '-e', '0', '-o', library, 'random.def');
-    for (const path of [...repositoryPaths(repository), 'dist'])
-      cpSync(join(repository, path), join(this.folder, path), { recursive: true });
+    for (const path of copied) cpSync(join(repository, path), join(this.folder, path), { recursive: true });
+    const manifest = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+    const devDependencies = versionsOf(generatorPackages);
+    writeFileSync(join(this.folder, 'package.json'), JSON.stringify({ ...manifest, devDependencies }));
     const flags = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-bin-links', '--prefer-offline'];
     const env = { ...process.env, NODE_EXTRA_CA_CERTS: process.env.MACHINE_CA_CERTS };
     execFileSync('npm', ['ci', '--no-audit', ...flags], { cwd: this.folder, env, stdio: 'pipe' });
+    // As `npm run build` does. Under Wine, a server needs many seconds to load its separate modules.
+    const ESBUILD_BINARY_PATH = join(repository, 'node_modules/@esbuild/linux-x64/bin/esbuild');
+    const bundler = join(this.folder, 'tools/build/bundle-serve.mjs');
+    execFileSync(process.execPath, [bundler], { env: { ...process.env, ESBUILD_BINARY_PATH } });
   }
 
   /** Its output goes to a file, because Wine cannot write to a pipe of Linux. */

@@ -30,8 +30,7 @@ it.each(['xstate-oldest', 'xstate-newest'])(
       cpSync(join(repository, folder), join(cwd, folder), { recursive: true });
     cpSync(generatedLock, join(cwd, lock), { recursive: true });
     const test = {
-      include: [`${tests}/*.test.ts`],
-      exclude: ['**/*.system.*'],
+      include: [`${tests}/!(*.system|*.long).test.ts`, `${tests}/{same-run,random-runs}.system.test.ts`],
       testTimeout: 900_000,
       maxWorkers: 1,
       isolate: false,

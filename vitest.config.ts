@@ -190,6 +190,8 @@ const configuration: ViteUserConfigFnObject = ({ mode }) => ({
       MACHINE_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '',
       // The compiler and esbuild, which are written in Go, collect less often, too.
       GOGC: '400',
+      // Thousands of processes load the same modules. Node 20 ignores this.
+      NODE_COMPILE_CACHE: `${root}/.cache/compiled-code`,
     },
     // Node imports compiled modules and bundles itself, which is faster.
     server: { deps: { external: [/\/dist\/(spec|generated|runtime|tools)\//, /\.mjs$/] } },

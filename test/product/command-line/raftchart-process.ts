@@ -8,8 +8,9 @@ import { type AtEnd, newDirectory } from '../../setup/new-directory.ts';
 import { TestProcess } from '../../setup/test-process.ts';
 import { PROGRAM } from '../server/server-process.ts';
 
-/** Servers start faster from the bundle. Other commands run from the separate files, which are shipped. */
-const programFor = (command = '') => (['serve', 'start'].includes(command) ? PROGRAM : COMMAND_LINE);
+/** Tests run these hundreds of times, and the bundle starts in half the time. The others run as shipped. */
+const BUNDLED_COMMANDS = ['serve', 'start', 'admin', 'snapshot'];
+const programFor = (command = '') => (BUNDLED_COMMANDS.includes(command) ? PROGRAM : COMMAND_LINE);
 
 export class RaftchartProcess extends TestProcess {
   constructor(words: readonly string[], environment: NodeJS.ProcessEnv = {}, atEnd: AtEnd = onTestFinished) {

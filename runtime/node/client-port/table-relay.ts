@@ -74,7 +74,7 @@ function continuesScan(kind: 'command' | 'query', bytes: Uint8Array): boolean {
   if (kind === 'command') return command !== undefined && isHoldUpkeep(command);
   const page = splitPage(withoutMark(bytes));
   const query = page && decodeQuery(page.query);
-  // @compat 0.6.0 It sends a descending page as the `failure` branch of a transaction that always fails.
+  // See `descendingPage`.
   const rows = query?.kind === 'txn' && query.success.length === 0 ? query.failure[0] : query;
   return rows?.kind === 'range' && rows.revision > 0;
 }

@@ -3,6 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { NoLeaderError, RaftError } from '../../../runtime/base/errors.ts';
+import { isTooOldForPeer, OLD_PEER_STEP } from '../../../runtime/base/package-version.ts';
 import { messageOf } from '../../../runtime/base/value-kinds.ts';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
 import { checkBackup, lackedGroupsText, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
@@ -84,6 +85,11 @@ const actions = {
       if (!(cause instanceof NoLeaderError)) throw cause;
       return askCluster<AdminStatus>(optionsOf(flags), { command: 'status', atLeader: false }, {}, 0);
     });
+    // @compat 0.6.0 Its greeting names no release, so the one before it is recognized only here.
+    if (isTooOldForPeer(status.raftchartVersion))
+      throw new CommandLineError(
+        `Cannot show the status of ${status.member}: it runs raftchart ${status.raftchartVersion}. ${OLD_PEER_STEP}`,
+      );
     return { json: status, lines: statusLines(status), hasFailed: status.problems.length > 0 };
   },
 

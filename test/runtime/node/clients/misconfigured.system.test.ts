@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { type AddressInfo, type Server, Socket } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer, type Server, Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import {
@@ -12,8 +12,10 @@ import {
   connect,
   openMap,
 } from '../../../../runtime/entry-points/client.ts';
+import { toJson } from '../../../../runtime/node/base/json.ts';
 import type { ClientPortOptions } from '../../../../runtime/node/client-port/open-client-port.ts';
 import { connectIn } from '../../../../runtime/node/clients/connect.ts';
+import { encodeHeader, NO_CALL } from '../../../../runtime/node/clients/protocol.ts';
 import { neverHadPeers, openNode } from '../../../../runtime/node/open/open-node.ts';
 import { systemClientEnvironment } from '../../../../runtime/node/system/system-client-environment.ts';
 import { issueCertificate } from '../../../../runtime/node/tls/certificate.ts';
@@ -108,6 +110,22 @@ it('an expired certificate is reported as tlsFailed', async () => {
   expect(await complaintsOf(await endpointOf(createTlsServer({ cert, key })), trusting())).toMatchObject({
     problems: [{ kind: 'tlsFailed' }],
     error: expect.stringMatching(/^Misconf.*has expired. Renew it/),
+  });
+});
+
+it.each([{}, { size: 1, release: '0.1.0' }])('a member that greets with %j is too old', async (fields) => {
+  const payload = toJson({ cluster: 'shop', role: 'leader', ...fields });
+  const greeting = Buffer.concat([
+    encodeHeader({ kind: 'greeting', id: NO_CALL, shard: 0, payload }),
+    payload,
+  ]);
+  const server = createTcpServer((socket) =>
+    socket.on('error', () => {}).once('data', () => socket.write(greeting)),
+  );
+
+  expect(await complaintsOf(await endpointOf(server))).toMatchObject({
+    problems: [{ kind: 'wrongVersion' }],
+    error: expect.stringContaining('too old for this client: upgrade it to'),
   });
 });
 

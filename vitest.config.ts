@@ -197,8 +197,8 @@ const configuration: ViteUserConfigFnObject = ({ mode }) => ({
     server: { deps: { external: [/\/dist\/(spec|generated|runtime|tools)\//, /\.mjs$/] } },
     // Files share processes, because reading the same modules anew takes longer than most of their tests.
     isolate: false,
-    // Twice the processors of a small machine, because tests of real processes often wait.
-    maxWorkers: 4,
+    // Enough to keep two processors busy, although tests of real processes often wait.
+    maxWorkers: 5,
     sequence: { sequencer: LongFilesFirst },
     projects: projects.map((project, index) => ({
       extends: true as const,

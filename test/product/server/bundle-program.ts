@@ -1,6 +1,6 @@
 /**
  * Bundles `raftchart` before the tests of real processes. Servers then start in a third of the time, and the
- * tests start about three hundred. test/product/command-line/log-output.system.test.ts and the mixed faults in
+ * tests start hundreds. test/product/command-line/log-output.system.test.ts and the run with mixed faults in
  * test/tools/verification/torture/torture.system.test.ts start servers from the separate files, which are
  * shipped.
  */

@@ -112,7 +112,7 @@ const longFiles = [
   'simulate/mode-bugs',
   'simulate/modes',
   'simulate/failing-seeds',
-  'inspect/watch-terminal',
+  'browser/edit-and-see',
   'contracts/access-paths',
   'proof/needed-conditions',
   'contracts/storage',

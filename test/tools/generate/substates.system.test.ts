@@ -41,7 +41,7 @@ it('the code compiles after every state has got a child', () => {
     if (path.endsWith('.ts')) writeFileSync(file, readFileSync(file, 'utf8').replace(role, "'$1.child'"));
   }
 
-  const words = [...compilerWords('typescript'), '-b', ...projects];
+  const words = compilerWords('typescript', '-b', ...projects);
   const { status, stdout } = spawnSync(process.execPath, words, { cwd: clone.root, encoding: 'utf8' });
 
   expect(readFileSync(join(clone.root, 'generated/server/role.ts'), 'utf8')).toContain('hearing.child');

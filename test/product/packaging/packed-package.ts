@@ -22,17 +22,6 @@ const modules = join(repository, 'node_modules');
 /** Folders that a clone does not have. */
 const notCloned = ['.git', '.cache', 'node_modules', 'data', 'dist'];
 
-/**
- * What `tsc -b` has compiled in this checkout, and need not compile again. Packing still has to compile the
- * entry points and the tools, and to make all bundles.
- */
-const compiledBefore = [
-  ...['spec', 'generated', 'runtime'].map((name) => `dist/${name}`),
-  ...['spec', 'machines', 'generated', 'runtime', 'node', 'server', 'actors'].map(
-    (name) => `dist/.build/${name}.json`,
-  ),
-];
-
 /** The versions of Node on this machine. CI has a new one, and the oldest that the package supports. */
 export const installedNodes: readonly string[] = [
   ...new Set(
@@ -77,12 +66,6 @@ export class PackedPackage {
 
   /** As npm does for an archive and for a dependency on a git repository. */
   install(): void {
-    for (const path of compiledBefore.filter((each) => existsSync(join(repository, each))))
-      cpSync(join(repository, path), join(this.sources, path), {
-        recursive: true,
-        preserveTimestamps: true,
-        filter: (each) => basename(each) !== 'entry-points',
-      });
     const packed = execFileSync('npm', ['pack', '--json', '--pack-destination', this.#folder], {
       cwd: this.sources,
       stdio: ['ignore', 'pipe', 'pipe'],

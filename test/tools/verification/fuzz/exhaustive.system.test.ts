@@ -18,12 +18,11 @@ import {
 } from '../../../../tools/verification/fuzz/exhaustive/subject.ts';
 import { BrokenPromise } from '../../../../tools/verification/fuzz/target.ts';
 import { writeLog } from '../../../../tools/verification/fuzz/written-log.ts';
-import { byTier } from '../../../setup/tier.ts';
 
 const bytes = 20_480;
 
 /** The tool tries each damage; here each position of a bit gets its share. */
-const step = byTier({ system: 43, long: 11 });
+const step = 11;
 
 describe('a corruption of a small log', () => {
   let subject: Subject;

@@ -15,14 +15,11 @@ const SEEDS = 200;
 const { simulateHosts } = await uneditedHostSimulator();
 
 describe('hosts keep each promise, on the seed that finds a bug which breaks it:', () => {
-  it.each(sampleOf(stories, { oneIn: 6 }).map((story) => [story.promise, story] as const))(
-    '%s',
-    async (_, { bug, planOf }) => {
-      const { firstSeed } = simulatedBug(bug).simulation;
+  it.each(stories.map((story) => [story.promise, story] as const))('%s', async (_, { bug, planOf }) => {
+    const { firstSeed } = simulatedBug(bug).simulation;
 
-      expect((await simulateHosts(planOf(firstSeed))).failure, `seed ${firstSeed}`).toBeNull();
-    },
-  );
+    expect((await simulateHosts(planOf(firstSeed))).failure, `seed ${firstSeed}`).toBeNull();
+  });
 });
 
 describe('the simulator finds the bug of a story:', () => {

@@ -30,8 +30,9 @@ const modes = [
   { mode: 'on-disk', seeds: 100, planOf: (seed: number) => drawHostsPlan(seed, 10_000, { onDisk: true }) },
 ] as const;
 
+// The runs of `on-disk` test crashes, which CI does not sample.
 for (const { mode, seeds, planOf } of modes)
-  it.each(sampleOf([...bugsOfMode(mode)], { oneIn: 10 }))(
+  it.each(sampleOf([...bugsOfMode(mode)], { oneIn: mode === 'on-disk' ? 1 : 10 }))(
     `--${mode} passes a seed that finds %s`,
     async (_, bug) => {
       const edited = await editHostSimulator(bug);

@@ -6,7 +6,6 @@ import { editHostSimulator } from '../../../../tools/verification/bugs/edited-si
 import type { KnownBug } from '../../../../tools/verification/bugs/known-bug.ts';
 import { readCommandLine, replayLine } from '../../../../tools/verification/simulate/command-line.ts';
 import { drawHostsPlan } from '../../../../tools/verification/simulate/hosts/hosts-plan.ts';
-import { sampleOf } from '../../../setup/tier.ts';
 import { runThatFinds, uneditedHostSimulator } from './recorded-seeds.ts';
 
 const TICKS = 3000;
@@ -20,7 +19,7 @@ async function nodesWith(bug: KnownBug, seed: number) {
 }
 
 describe('restored nodes pass a seed in which the simulator finds the bug', () => {
-  it.each(sampleOf([...bugsOfMode('restore')], { oneIn: 2 }))('%s', async (_, bug) => {
+  it.each([...bugsOfMode('restore')])('%s', async (_, bug) => {
     const { seed } = await runThatFinds(bug, SEEDS, (one) => nodesWith(bug, one));
 
     expect((await nodesWith(noBug, seed)).failure, `seed ${seed}`).toBeNull();

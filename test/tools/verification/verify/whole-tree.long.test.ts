@@ -18,13 +18,6 @@ import {
 /** The usual limit against a hang, for each of two runs. */
 const HANG_MS = 2 * 900_000;
 
-it('the unedited spec is told what was proved, what was searched, and how long the list is', async () => {
-  const result = await verify(newCopy(), '--search-only');
-
-  expect(result.text).toMatch(/^PROVED .*^SEARCHED: .*^LISTED: \S+ has \d+ entries.*^Result: no objection/ms);
-  expect(result).toMatchObject({ code: 0, verdict: 'searched' });
-});
-
 it('a run is blamed on the edit only if it passes without that edit', async () => {
   const root = newCopy();
   const elections = join(root, 'spec/rules/elections.ts');

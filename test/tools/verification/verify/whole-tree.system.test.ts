@@ -6,13 +6,18 @@ import {
   newCopy,
   removeHistory,
   shortenHistory,
+  verify,
   voteTwiceBehindLongLog,
 } from './repository-copy.ts';
 
-/**
- * A run of `verify` takes minutes of CPU time, so only the long tier has any.
- * This compares what it reads from git.
- */
+it('the unedited spec is told what was proved, what was searched, and how long the list is', async () => {
+  const result = await verify(newCopy(), '--search-only');
+
+  expect(result.text).toMatch(/^PROVED .*^SEARCHED: .*^LISTED: \S+ has \d+ entries.*^Result: no objection/ms);
+  expect(result).toMatchObject({ code: 0, verdict: 'searched' });
+});
+
+/** A run of `verify` takes a minute of CPU time, so this compares only what it reads from git. */
 it('a further commit, a history of depth 1 and no history all give the same edited branches', () => {
   const root = newCopy();
   voteTwiceBehindLongLog(root);

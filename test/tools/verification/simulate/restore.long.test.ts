@@ -1,3 +1,0 @@
-/** Injects every known bug of backups. */
-
-import './restore.system.test.ts';

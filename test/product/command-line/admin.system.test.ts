@@ -68,6 +68,17 @@ describe('on nodes', () => {
     expect(nodes[0].status().raftchartVersion).toBe(packageVersion());
   });
 
+  it('names the next step for a member that is too old', async () => {
+    const { nodes, admin } = await withKeys('n1');
+    const status = nodes[0].status.bind(nodes[0]);
+    vi.spyOn(nodes[0], 'status').mockImplementation(() => ({ ...status(), raftchartVersion: '0.0.9' }));
+
+    const { code, text } = await admin('status');
+
+    expect(text).toMatch(/it runs raftchart 0\.0\.9\. .*upgrade all members/);
+    expect(code).toBe(1);
+  });
+
   it("shows each member's machineVersion during a deploy", async () => {
     const { cluster, nodes, admin } = await withKeys('n1', 'n2', 'n3');
     await nodes[0].stop();

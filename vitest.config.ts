@@ -97,7 +97,6 @@ const longFiles = [
   'verify/whole-tree',
   'verify/self-check',
   'search/deep-search',
-  'variants/variants',
   'model/paths',
   'kit/commands/new-projects',
   'packaging/packed-package',

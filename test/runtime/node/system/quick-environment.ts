@@ -44,6 +44,7 @@ export const quickEnvironment: Environment = {
 /**
  * For the tests of the enclosing file or suite, the clocks of `quickEnvironment` run up to ten times as fast
  * while the process waits only for timers. All members must use them, and so must clients that hold locks.
+ * The time of day skips nothing, so this does not suit tests of typed commands' time or of actors' timers.
  */
 export function skipIdleTime(): void {
   beforeAll(() => {

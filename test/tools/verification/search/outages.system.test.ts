@@ -22,8 +22,8 @@ it('finds and explains a stall that needs a server to stay down', () => {
     step: (server, event, effects) => {
       const isAmongThem =
         event.type === 'PreVoteRequest' && ![server.id, event.from].includes(nameOfServer(0));
-      const isNew = server.currentTerm < 2 && server.configuration.voters.join() === 'n1,n2,n3';
-      if (!(isAmongThem && isNew)) generatedCore.step(server, event, effects);
+      const hasThreeVoters = server.configuration.voters.join() === 'n1,n2,n3';
+      if (!(isAmongThem && hasThreeVoters)) generatedCore.step(server, event, effects);
     },
   };
 

@@ -16,7 +16,7 @@ export const restoreBugs: readonly KnownBug[] = [
     id: 'tokens-continue-from-backup',
     name: 'the tokens of a restored cluster continue from the index of the backup',
     why: 'The old cluster has given out the same tokens after the backup.',
-    simulation: { mode: 'restore', check: 'restored token', firstSeed: 8 },
+    simulation: { mode: 'restore', check: 'restored token', firstSeed: 13 },
     path: 'runtime/node/backup/start-restored.ts',
     from: '    tokenFloor,',
     to: '    tokenFloor: (item?.header.index ?? 0) + 1,',

@@ -58,7 +58,7 @@ const restartMembers: Step = (cluster) => async () => {
 export const loseMember: Step = (cluster) => {
   const { operator, members, running } = cluster;
   const machine = operator.random.pick(running);
-  const canSurvive = cluster.hasDirectory ? cluster.isRedundant : members.length >= 3;
+  const canSurvive = cluster.isOfNodes ? members.length >= 3 : cluster.isRedundant;
   if (!canSurvive || running.length < 2 || members.some(({ state }) => state === 'lost')) return null;
   return async () => {
     operator.note(`lose ${machine.id}`);

@@ -18,7 +18,7 @@ function pickServing(cluster: Cluster): Group | undefined {
 export const createGroup: Step = (cluster) => {
   const { operator, running } = cluster;
   const { random } = operator;
-  if (cluster.groups.length >= MAX_GROUPS || !cluster.hasMajorityOfHosts) return null;
+  if (cluster.groups.length >= MAX_GROUPS || !cluster.hasQuorum) return null;
   return async () => {
     const hosts = random.sample(running, random.pick([1, 2, 3, 3, running.length]));
     await foundGroup(cluster, cluster.newName(random.chance(0.3) ? MACHINE_PREFIX : 'g'), hosts);
@@ -27,15 +27,14 @@ export const createGroup: Step = (cluster) => {
 
 /** Deletes a group, and creates another one of that name on hosts that have never had it. */
 const replaceGroup: Step = (cluster) => {
-  const { operator, running } = cluster;
+  const { operator } = cluster;
   const old = operator.random.pick(cluster.groups);
   if (old === undefined || cluster.absent.length > 0) return null;
   const hosts = operator.random.sample(strangersOf(cluster, old), operator.random.between(1, 3));
   if (hosts.length === 0) return null;
   return async () => {
     await removeGroup(cluster, old);
-    // The other hosts learn of a deletion only from those that had the group.
-    for (const host of running) host.disturbedTick = operator.tick;
+    // A host that has crashed meanwhile reports its deletion after the restart.
     await cluster.awaitCalm();
     const group = await foundGroup(cluster, old.name, hosts);
     group.formerHosts.push(...old.formerHosts);
@@ -50,6 +49,7 @@ export async function foundGroup(cluster: Cluster, name: string, hosts: readonly
   cluster.addGroup(group);
   for (const host of hosts) await openReplica(cluster, host, group);
   await checkOn(cluster, cluster.operator.random.pick(hosts), group);
+  await cluster.noteDirectory();
   return group;
 }
 
@@ -61,15 +61,14 @@ const deleteGroup: Step = (cluster) => {
   const group = cluster.operator.random.pick(cluster.groups);
   if (group === undefined) return null;
   const isDown = cluster.members.some(({ groups, state }) => groups.has(group.name) && state === 'down');
-  return isDown ? null : () => removeGroup(cluster, group);
+  return isDown || !cluster.hasQuorum ? null : () => removeGroup(cluster, group);
 };
 
 /** Deletes each replica, and gives up those of hosts that are gone but were not removed with `removeHost`. */
 export async function removeGroup(cluster: Cluster, group: Group): Promise<void> {
   const { operator } = cluster;
   const hosts = cluster.members.filter(({ groups }) => groups.has(group.name));
-  const holders = cluster.hasDirectory ? idsOf(hosts) : without(membersOf(group), ...group.formerHosts);
-  const gone = without(holders, ...idsOf(cluster.running));
+  const gone = without(idsOf(hosts), ...idsOf(cluster.running));
   operator.note(`delete ${group.name}${gone.length > 0 ? `, and give up its replicas on ${gone}` : ''}`);
   // A program that restarts meanwhile must not open it again.
   for (const { groups } of hosts) groups.delete(group.name);

@@ -46,27 +46,42 @@ export const settle: Step = (cluster) => {
 };
 
 const addHost: Step = (cluster) => {
-  const { operator, running } = cluster;
+  const { operator } = cluster;
   if (!cluster.hasQuorum || cluster.members.length >= MAX_HOSTS) return null;
   return async () => {
-    const contacts = operator.random.sample(running, operator.random.between(1, running.length));
-    const added = cluster.install([cluster.newId()], contacts);
-    operator.note(`add the host ${idsOf(added)}, which knows ${idsOf(contacts)}`);
-    await cluster.start(added);
-    // It may run the same program as the other hosts.
-    const [group] = operator.random.sample(cluster.groups, operator.random.below(2));
-    if (group !== undefined) await openAsStrangers(cluster, group, added);
-    if (!cluster.hasDirectory) return await updatePeers(cluster);
-    // Until it has joined, it depends on its contacts.
-    await cluster.awaitReady(added);
+    const { random } = operator;
+    // A chain: each host knows only the one that was added before it.
+    const isChain = random.chance(0.5);
+    const count = Math.min(isChain ? 2 : 1, MAX_HOSTS - cluster.members.length);
+    for (let added = 0; added < count; added += 1) {
+      const { running } = cluster;
+      const some = random.sample(running, random.between(1, running.length));
+      await addOneHost(cluster, isChain ? running.slice(-1) : some);
+    }
+    if (random.chance(0.3)) await updatePeers(cluster);
   };
 };
+
+async function addOneHost(cluster: Cluster, contacts: readonly MemberMachine[]): Promise<void> {
+  const { operator } = cluster;
+  const added = cluster.install([cluster.newId()], contacts);
+  // Only the internal groups and restored clusters need the option.
+  const joinExisting = cluster.hasSharedMap || cluster.generation > 0 || operator.random.chance(0.5);
+  for (const machine of added) machine.setup = { ...machine.setup, joinExisting };
+  operator.note(`add the host ${idsOf(added)}, which knows ${idsOf(contacts)}, joinExisting ${joinExisting}`);
+  await cluster.start(added);
+  // It may run the same program as the other hosts.
+  const [group] = operator.random.sample(cluster.groups, operator.random.below(2));
+  if (group !== undefined) await openAsStrangers(cluster, group, added);
+  // Until it has joined, it depends on its contacts.
+  await (cluster.hasSharedMap ? cluster.awaitReady(added) : cluster.awaitCalm());
+}
 
 const retireHost: Step = (cluster) => {
   const { operator, members } = cluster;
   const machine = operator.random.pick(members);
   const groups = groupsOf(cluster, machine);
-  if (cluster.absent.length > 0 || members.length === 1) return null;
+  if (!cluster.hasDirectory || cluster.absent.length > 0 || members.length === 1) return null;
   if (cluster.tables.some(({ copies }) => copies >= members.length)) return null;
   if (!groups.every((group) => canRemove(cluster, group, machine.id))) return null;
   return async () => {
@@ -75,7 +90,7 @@ const retireHost: Step = (cluster) => {
     machine.isRetiring = true;
     const caller = operator.random.pick(without(members, machine));
     const retire = () => caller.call(({ host }) => operations.retireHost(host, machine.id));
-    if (cluster.hasDirectory) await operator.insist(`retire ${machine.id}`, retire, PLANNER_TICKS);
+    await operator.insist(`retire ${machine.id}`, retire, PLANNER_TICKS);
     await discardHost(cluster, machine);
   };
 };
@@ -83,11 +98,10 @@ const retireHost: Step = (cluster) => {
 /** The operator takes a host for dead that is lost, or only down. */
 export const removeHost: Step = (cluster) => {
   const machine = cluster.operator.random.pick(cluster.absent);
-  if (machine === undefined || cluster.isOfNodes || (cluster.hasDirectory && !cluster.hasQuorum)) return null;
-  if (!cluster.hasDirectory && machine.state !== 'lost') return null;
+  if (machine === undefined || !cluster.hasDirectory || !cluster.hasQuorum) return null;
   return async () => {
     cluster.operator.note(`remove ${machine.id}`);
-    if (cluster.hasDirectory && !(await removeFromDirectory(cluster, machine))) return;
+    if (!(await removeFromDirectory(cluster, machine))) return;
     machine.state = 'lost';
     for (const group of groupsOf(cluster, machine))
       if (canRemove(cluster, group, machine.id)) await removeMember(cluster, group, machine.id);
@@ -137,14 +151,15 @@ async function discardHost(cluster: Cluster, machine: MemberMachine): Promise<vo
   cluster.discard(machine);
   // A group ends with the removal of its last host.
   const hasEnded = ({ name }: Group) => !cluster.members.some(({ groups }) => groups.has(name));
-  if (cluster.hasDirectory) cluster.data = without(cluster.data, ...cluster.groups.filter(hasEnded));
+  cluster.data = without(cluster.data, ...cluster.groups.filter(hasEnded));
   cluster.isRedundant = false;
   for (const table of cluster.tables) table.isRedundant = false;
-  if (!cluster.hasDirectory) await updatePeers(cluster);
+  if (cluster.operator.random.chance(0.3)) await updatePeers(cluster);
 }
 
-/** Without a directory, hosts learn of each other only from `peers`. That takes a rolling restart. */
+/** Gives all hosts the full list, in a rolling restart. */
 async function updatePeers(cluster: Cluster): Promise<void> {
+  cluster.operator.note('update the peers');
   const peers = Object.fromEntries(cluster.members.map(({ id, peerAddress }) => [id, peerAddress]));
   for (const machine of cluster.members)
     if (!machine.isAwaitingRestore) machine.setup = { ...machine.setup, peers };

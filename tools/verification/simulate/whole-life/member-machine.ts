@@ -16,8 +16,6 @@ import { type Operator, textOf } from './operator.ts';
 
 export class MemberMachine extends SimulatedMachine {
   setup: Setup = { id: '', peers: {}, joinExisting: false };
-  /** The ids in `peers` at its latest start. */
-  startedPeers: readonly string[] = [];
   /** The groups that it must run. */
   readonly groups = new Map<string, GroupSetup>();
   /** It stays `up` during a crash from which its supervisor restarts it. `lost` is for good. */
@@ -53,7 +51,6 @@ export class MemberMachine extends SimulatedMachine {
   start(): void {
     this.state = 'up';
     if (this.life !== null) return;
-    this.startedPeers = Object.keys(this.setup.peers);
     const environment = this.boot();
     const { life } = this;
     const exit = (cause: unknown) => {

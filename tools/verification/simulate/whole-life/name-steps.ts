@@ -3,7 +3,7 @@
 import type { OpenGroupOptions } from '../../../../runtime/groups/raft-host.ts';
 import { handleOf } from './data-check.ts';
 import { type Group, newGroup } from './data-set.ts';
-import { whileCutOff } from './fault-steps.ts';
+import { stop, whileCutOff } from './fault-steps.ts';
 import { deleteReplica, strangersOf } from './group-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
 import { stateMachineOption } from './member-program.ts';
@@ -66,6 +66,57 @@ const foundTwice: Step = (cluster) => {
   };
 };
 
+/**
+ * Programs disagree about one name. In each round other hosts are down, and some of the rest open
+ * the name, after those that have it may have removed it. A write must be in every later read, for as long as
+ * the host that has acknowledged it keeps its replica.
+ */
+const contendForName: Step = (cluster) => {
+  const { operator, members } = cluster;
+  const { random } = operator;
+  if (members.length < 3 || cluster.absent.length > 0) return null;
+  return async () => {
+    const group = newGroup(cluster.newName('g'), [], false);
+    const holders = new Map<MemberMachine, Trial>();
+    const usual = random.pick([{}, { members: idsOf(random.sample(members, 3)) }]);
+    for (let round = random.between(3, 6); round > 0; round -= 1) {
+      await leaveDown(cluster, random.sample(members, random.below(Math.ceil(members.length / 2))));
+      if (random.chance(0.5))
+        for (const host of cluster.running.filter((each) => holders.delete(each)))
+          await deleteReplica(cluster, host, group);
+      const hosts = random.sample(without(cluster.running, ...holders.keys()), random.pick([1, 1, 2]));
+      const options = random.pick([usual, { members: idsOf(hosts) }]);
+      await openInRound(cluster, group, { hosts, options }, holders);
+    }
+    await leaveDown(cluster, []);
+    for (const host of holders.keys()) await deleteReplica(cluster, host, group);
+  };
+};
+
+/** Stops these hosts, and starts all others. */
+async function leaveDown(cluster: Cluster, hosts: readonly MemberMachine[]): Promise<void> {
+  for (const host of hosts) if (host.state === 'up') await stop(cluster, host);
+  await cluster.start(without(cluster.absent, ...hosts));
+}
+
+async function openInRound(
+  cluster: Cluster,
+  group: Group,
+  { hosts, options }: { readonly hosts: readonly MemberMachine[]; readonly options: OpenGroupOptions },
+  holders: Map<MemberMachine, Trial>,
+): Promise<void> {
+  const { operator } = cluster;
+  const due = [...holders.values()].flatMap(({ written }) => written ?? []);
+  operator.note(`open ${group.name} on ${idsOf(hosts)} with ${JSON.stringify(options)}`);
+  const tryOn = async (host: MemberMachine) => {
+    const trial = await tryGroup(cluster, host, group, options);
+    if (trial.read !== undefined && without(due, ...trial.read).length > 0)
+      operator.fail('one group', `A second ${group.name} serves on ${host.id}.`);
+    if (!trial.isRejected) holders.set(host, trial);
+  };
+  await Promise.all(hosts.map(tryOn));
+}
+
 /** Opens the group, and reads and writes once. */
 async function tryGroup(cluster: Cluster, machine: MemberMachine, group: Group, options: OpenGroupOptions) {
   const { operator } = cluster;
@@ -92,4 +143,4 @@ async function cleanUp(cluster: Cluster, group: Group, hosts: readonly MemberMac
     if (!trials[at]?.isRejected) await deleteReplica(cluster, host, group);
 }
 
-export const nameSteps = [openOnOtherHosts, foundTwice];
+export const nameSteps = [openOnOtherHosts, foundTwice, contendForName];

@@ -17,7 +17,7 @@ export interface BackupFile {
   readonly bytes: Buffer;
 }
 
-/** The time after a fault until all hosts are connected again, and have exchanged what they know. */
+/** The time after a fault until all hosts are connected again, and have joined the directory. */
 const RECOVERY_TICKS = 10_000;
 
 export const idsOf = (machines: readonly MemberMachine[]) => machines.map(({ id }) => id);
@@ -35,6 +35,8 @@ export class Cluster {
   readonly deleted: DataSet[] = [];
   /** Whether the internal groups are known to have three voters or more, none of them removed. */
   isRedundant = false;
+  /** Whether the directory exists, and every host has had the time to join it. */
+  hasDirectory = false;
   /** Rises with each restore or recovery. */
   generation = 0;
   /** By path. */
@@ -59,7 +61,7 @@ export class Cluster {
     return this.operator.plan.program === 'nodes';
   }
 
-  get hasDirectory(): boolean {
+  get hasSharedMap(): boolean {
     return ['maps', 'tables'].includes(this.operator.plan.program);
   }
 
@@ -82,24 +84,6 @@ export class Cluster {
   /** The operator does not know the voters of the internal groups, so it relies only on one failure. */
   get hasQuorum(): boolean {
     return this.absent.length <= (this.isRedundant ? 1 : 0);
-  }
-
-  /**
-   * Whether a majority of the hosts that each host counts is running, which a new group needs. An absent host
-   * counts its `peers`, and those that had joined before it left. Without a directory, a host that was taken
-   * out of `peers` still counts for each that has not restarted since.
-   */
-  get hasMajorityOfHosts(): boolean {
-    const { members, absent } = this;
-    const stale = absent.flatMap(({ setup }) => {
-      const last = members.findLastIndex(({ id }) => id in setup.peers);
-      return members.slice(last).map((_, joinedCount) => members.slice(0, last + 1 + joinedCount));
-    });
-    const started = this.hasDirectory ? [] : members.map(({ startedPeers }) => startedPeers);
-    const running = idsOf(this.running);
-    return [...[members, ...stale].map(idsOf), ...started].every(
-      (ids) => 2 * ids.filter((id) => running.includes(id)).length > ids.length,
-    );
   }
 
   /** From this tick on, the faults so far explain no delay. */
@@ -143,9 +127,18 @@ export class Cluster {
     const ids = Array.from({ length: plan.founderCount }, () => this.newId());
     this.operator.note(`found a cluster with ${plan.program} on ${ids}, lostAfterMs ${plan.lostAfterMs}`);
     this.install(ids);
-    if (this.hasDirectory) this.data.push(newSharedMap());
+    if (this.hasSharedMap) this.data.push(newSharedMap());
     if (this.isOfNodes) this.addGroup(newGroup(SHARED_GROUP, ids, random.chance(0.5)));
     await this.start(this.members);
+    if (this.hasSharedMap) await this.noteDirectory();
+  }
+
+  /** Call this after the first use of the directory, with all hosts running. */
+  async noteDirectory(): Promise<void> {
+    if (this.hasDirectory) return;
+    await this.awaitCalm();
+    this.hasDirectory = true;
+    this.isRedundant = this.operator.plan.founderCount >= 3;
   }
 
   /** Sets up spare machines as members. They join through `contacts`, or else found a cluster. */
@@ -156,7 +149,6 @@ export class Cluster {
       machine.setup = { id: ids[at] as string, peers, joinExisting: contacts.length > 0 };
       peers[machine.id] = machine.peerAddress;
     }
-    for (const machine of added) machine.startedPeers = Object.keys(peers);
     this.members.push(...added);
     return added;
   }

@@ -66,7 +66,7 @@ const forceNewCluster: Step = (cluster) => {
 const recoverFromSurvivors: Step = (cluster) => {
   const { operator } = cluster;
   if (cluster.isOfNodes || !cluster.hasQuorum || cluster.data.length === 0) return null;
-  const candidates = cluster.running.filter(({ groups }) => cluster.hasDirectory || groups.size > 0);
+  const candidates = cluster.running.filter(({ groups }) => cluster.hasSharedMap || groups.size > 0);
   // Without a quorum, a replica may lag by any number of changes, and the operator would not know its voters.
   const mayLag = (group: Group) => !cluster.serves(group) && cluster.runnersOf(group).length > 0;
   if (candidates.length === 0 || cluster.groups.some(mayLag)) return null;
@@ -183,7 +183,7 @@ function restoredData(
   // A restore always creates the shared group.
   const sharedMap = newSharedMap();
   const expected = cluster.isOfNodes ? labels : without(labels, sharedMap.label);
-  if (cluster.hasDirectory) expected.push(sharedMap.label);
+  if (cluster.hasSharedMap) expected.push(sharedMap.label);
   return expected.map((label) => {
     const copies = [...due, sharedMap].filter((set) => set.label === label);
     const copy = copies.find(({ keys }) => keys.length > 0) ?? copies.at(-1);

@@ -33,6 +33,7 @@ export async function startRestored(cluster: Cluster, data: readonly DataSet[]):
   if (late.length > 0) operator.note(`  ${late} starts late`);
 
   cluster.isRedundant = ids.length >= 3;
+  cluster.hasDirectory = !cluster.isOfNodes;
   cluster.data = data.filter(({ kind }) => kind !== 'group');
   for (const table of cluster.tables) {
     table.isRedundant = cluster.isRedundant && table.copies >= 3;

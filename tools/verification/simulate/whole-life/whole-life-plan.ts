@@ -6,7 +6,7 @@ import type { BasicPlan } from '../plan.ts';
 export interface WholeLifePlan {
   /**
    * What the members are. Hosts always may have groups of the application. With `groups` they have nothing
-   * else, and thus no directory; with `maps` also the shared group; with `tables` also tables.
+   * else; with `maps` also the shared group; with `tables` also tables.
    */
   readonly program: 'nodes' | 'groups' | 'maps' | 'tables';
   readonly founderCount: number;

@@ -77,7 +77,7 @@ it('an initial voter without its disk is rejected even if all servers start at t
   await cluster.wipe('c');
 
   const refused = cluster.launch('c', 'new', initialVoters);
-  await cluster.until('c waits for the others', async () => refused.output.includes('Waiting for: '));
+  await cluster.until('c waits for the others', async () => refused.output.includes('has not met a, b'));
   cluster.launch('a', 'new', initialVoters);
   cluster.launch('b', 'new', initialVoters);
 
@@ -87,7 +87,7 @@ it('an initial voter without its disk is rejected even if all servers start at t
 
 it('a single initial voter waits for others, and stops immediately on SIGTERM', async () => {
   const waiting = cluster.launch('a', 'new', initialVoters);
-  await cluster.until('a waits for the others', async () => waiting.output.includes('Waiting for: '));
+  await cluster.until('a waits for the others', async () => waiting.output.includes('has not met b, c'));
   expect(await waiting.end('SIGTERM')).toMatchObject({ code: 0, signal: null });
 
   await startInitialVoters();

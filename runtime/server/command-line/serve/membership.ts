@@ -48,8 +48,7 @@ const RETRY_MS = 500;
 const QUERY_TIMEOUT_MS = 2000;
 
 /**
- * Rejects with CommandLineError, with StorageFailedError if the directory cannot be read, and with
- * TransportFailedError if the peer port cannot be opened.
+ * Rejects with CommandLineError, and with StorageFailedError if the directory cannot be read.
  */
 export async function membershipOf(
   settings: QueryingSettings & ServeSettings,

@@ -20,38 +20,76 @@ interface Holding {
 }
 
 /** Describes what `file` has, and none of `others` has from the same or a later point of its history. */
-export const onlyIn = (file: Outline, others: readonly Outline[]) =>
-  notContinued(holdingsOf(file), others, continues);
+export const onlyIn = (file: Outline, others: readonly Outline[]) => new LaterFiles(others).onlyIn(file);
 
-/** Like `onlyIn`, but leaves out what the later files show the user to have deleted. */
-export function lastCopiesIn(file: Outline, later: readonly Outline[]): readonly string[] {
-  const wanted = holdingsOf(file).filter((holding) => !later.some((each) => showsDeletion(each, holding)));
-  // Without an id, a cluster that has begun anew looks like the old one once its log is as long.
-  return notContinued(wanted, later, (old, now) => old.history !== null && continues(old, now));
+/** Files with which an older one is compared. That usually takes no more time for many than for one. */
+export class LaterFiles {
+  readonly #outlines: Outline[] = [];
+  /** By label, in the order in which the files were added. */
+  readonly #holdings = new Map<string, Holding[]>();
+  readonly #deletedHistories = new Set<string>();
+
+  constructor(outlines: readonly Outline[] = []) {
+    for (const outline of outlines) this.add(outline);
+  }
+
+  add(outline: Outline): void {
+    this.#outlines.push(outline);
+    for (const holding of holdingsOf(outline)) {
+      const copies = this.#holdings.get(holding.label) ?? [];
+      this.#holdings.set(holding.label, copies);
+      copies.push(holding);
+    }
+    const header = outline[0]?.header;
+    if (header !== undefined && 'member' in header)
+      for (const id of header.deleted ?? []) this.#deletedHistories.add(id);
+  }
+
+  /** See the function `onlyIn`. */
+  onlyIn(file: Outline): readonly string[] {
+    return [...new Set(holdingsOf(file).flatMap((holding) => this.#lackOf(holding) ?? []))];
+  }
+
+  /** Like `onlyIn`, but leaves out what these files show the user to have deleted. */
+  lastCopiesIn(file: Outline): readonly string[] {
+    const labels = holdingsOf(file).flatMap((holding) => {
+      const { label, name, mark } = holding;
+      // Without an id, a cluster that has begun anew looks like the old one once its log is as long.
+      if (mark.history === null) return label;
+      // That a file lacks a group is no evidence: its hosts may be lost.
+      if (name === undefined && this.#deletedHistories.has(mark.history.id)) return [];
+      const lack = this.#lackOf(holding);
+      return lack === null || this.#outlines.some((each) => showsDrop(each, holding)) ? [] : lack;
+    });
+    return [...new Set(labels)];
+  }
+
+  /** Describes the part of the holding that no file continues; null if there is none. */
+  #lackOf({ label, mark, ranges }: Holding): string | null {
+    let lack = label;
+    const covered: ShardRange[] = [];
+    for (const copy of this.#holdings.get(label) ?? []) {
+      if (!continues(mark, copy.mark)) continue;
+      covered.push(...copy.ranges);
+      if (ranges.every((range) => isCovered(range, covered))) return null;
+      lack = `key ranges of ${label}`;
+    }
+    return lack;
+  }
 }
 
-/** That a file lacks a group is no evidence: its hosts may be lost. The directory knows all tables. */
-function showsDeletion([first, ...items]: Outline, { name, mark }: Holding): boolean {
-  if (first === undefined || !('member' in first.header) || mark.history === null) return false;
-  const { deleted = [], directory, restoring, missing } = first.header;
-  if (name === undefined) return deleted.includes(mark.history.id);
+/** Whether the holding is a table that was dropped before the file was written. The directory knows all. */
+function showsDrop(outline: Outline, { name, mark }: Holding): boolean {
+  const first = outline[0]?.header;
+  if (first === undefined || !('member' in first) || name === undefined || mark.history === null)
+    return false;
+  const { directory, restoring, missing } = first;
   const isLater = directory?.history?.id === mark.history.id && directory.index > mark.index;
   const isMissing = missing.some((item) => 'name' in item && item.name === name);
-  const isThere = items.some(
+  const isThere = outline.some(
     ({ header }) => 'name' in header && header.name === name && header.firstVersion === mark.firstVersion,
   );
   return isLater && !isThere && !isMissing && restoring?.includes(name) === false;
-}
-
-function notContinued(holdings: readonly Holding[], others: readonly Outline[], isSame: typeof continues) {
-  const rest = others.flatMap(holdingsOf);
-  const labels = holdings.flatMap(({ label, mark, ranges }) => {
-    const copies = rest.filter((other) => other.label === label && isSame(mark, other.mark));
-    if (copies.length === 0) return label;
-    const covered = copies.flatMap((copy) => copy.ranges);
-    return ranges.every((range) => isCovered(range, covered)) ? [] : `key ranges of ${label}`;
-  });
-  return [...new Set(labels)];
 }
 
 function holdingsOf(file: Outline): readonly Holding[] {

@@ -18,5 +18,8 @@ export async function pruneDatedFiles(environment: Environment, path: string, ne
   const files = (await suffixesBeside(environment, stemOf(path), /^-\d{8}T\d{6}Z(.*)$/))
     .flatMap(([suffix, extension]) => (extension === extname(path) ? stemOf(path) + suffix : []))
     .filter((file) => file <= newest);
+  const reason =
+    'Its directory cannot be listed, so no old file was deleted. Let this user read the directory.';
+  if (files.length === 0) return { deleted: [], retained: [{ file: newest, reason }] };
   return await pruneFiles(environment, files, keep, readerIn(environment));
 }

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../base/value-kinds.ts';
 import type { Environment } from '../system/environment.ts';
-import { lastCopiesIn, type Outline, onlyIn } from './compare-files.ts';
+import { LaterFiles, type Outline } from './compare-files.ts';
 
 export interface PrunedFiles {
   /** The old files that were deleted, each with what no later file has. The user had deleted that data. */
@@ -40,17 +40,14 @@ export async function pruneFiles(
   }
   const deleted = [];
   const retained = [];
-  for (const [at, { file, outline, verify }] of files.slice(0, -1).entries()) {
-    const later = files.slice(at + 1);
-    const outlines = later.map((each) => each.outline);
+  for (const [at, { file, verify, lastCopies, only }] of compared(files, keep).slice(0, -1).entries()) {
     try {
       // Outlines suffice to spare a file. So one that stays for years is not read every night.
-      throwIfAny(lastCopiesIn(outline, outlines));
-      // Otherwise the retries of a job that fails would push out all good nights.
-      if ((isComplete(outline) ? outlines.filter(isComplete) : outlines).length < keep) continue;
-      throwIfAny(await unprovenIn((await verify()) ?? [], later));
+      throwIfAny(lastCopies);
+      if (only === null) continue;
+      throwIfAny(await unprovenIn((await verify()) ?? [], files.slice(at + 1)));
       await backupFiles.rm(file, { force: true });
-      deleted.push({ file, only: onlyIn(outline, outlines) });
+      deleted.push({ file, only });
     } catch (cause) {
       retained.push({ file, reason: messageOf(cause) });
     }
@@ -58,19 +55,40 @@ export async function pruneFiles(
   return { deleted, retained };
 }
 
+/** Compares each file with the later ones. `only` is null for a file within the limit. */
+function compared(files: readonly OldFile[], keep: number) {
+  const later = new LaterFiles();
+  let completeCount = 0;
+  const newestFirst = files.toReversed().map((file, laterCount) => {
+    const { outline } = file;
+    // Otherwise the retries of a job that fails would push out all good nights.
+    const isSurplus = (isComplete(outline) ? completeCount++ : laterCount) >= keep;
+    const lastCopies = later.lastCopiesIn(outline);
+    const only = isSurplus ? later.onlyIn(outline) : null;
+    later.add(outline);
+    return { ...file, lastCopies, only };
+  });
+  return newestFirst.reverse();
+}
+
 function isComplete([first]: Outline): boolean {
   if (first === undefined || !('member' in first.header)) return true;
-  const { missing, unknown = [], namesakes = [] } = first.header;
-  return missing.length + unknown.length + namesakes.length === 0;
+  const { missing, unknown = [], namesakes = [], isCut } = first.header;
+  return isCut !== false && missing.length + unknown.length + namesakes.length === 0;
 }
 
 /** Like `lastCopiesIn`, but relies only on intact files. Usually the newest is the only one that it reads. */
 async function unprovenIn(file: Outline, later: readonly OldFile[]): Promise<readonly string[]> {
   const intact: Outline[] = [];
-  for (const { outline, verify } of later.toReversed())
-    if (!isDeepStrictEqual(lastCopiesIn(file, [...intact, outline]), lastCopiesIn(file, intact)))
-      intact.push((await verify().catch(() => null)) ?? []);
-  return lastCopiesIn(file, intact);
+  const lastCopiesBeside = (outlines: readonly Outline[]) => new LaterFiles(outlines).lastCopiesIn(file);
+  let unproven = lastCopiesBeside([]);
+  for (const { outline, verify } of later.toReversed()) {
+    if (unproven.length === 0) break;
+    if (isDeepStrictEqual(lastCopiesBeside([...intact, outline]), unproven)) continue;
+    intact.push((await verify().catch(() => null)) ?? []);
+    unproven = lastCopiesBeside(intact);
+  }
+  return unproven;
 }
 
 function throwIfAny(lastCopies: readonly string[]): void {

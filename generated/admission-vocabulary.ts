@@ -15,3 +15,4 @@ export {
   startState,
   takesMessage,
 } from '../spec/rules/cards.ts';
+export { foundingBarOf } from '../spec/rules/host-founders.ts';

@@ -32,6 +32,12 @@ export function ownerAmong(groups: readonly KnownGroup[]): KnownGroup | undefine
   return founded.find(({ founders }) => founders.length > 0) ?? founded[0];
 }
 
+/** Another group that runs under the name of this one. */
+export function namesakeOf(own: KnownGroup, groups: readonly KnownGroup[]): KnownGroup | undefined {
+  const isRival = (group: KnownGroup) => group.isFounded && !mayBeEqual(group.founders, own.founders);
+  return exists(own) && own.isFounded ? groups.find((group) => exists(group) && isRival(group)) : undefined;
+}
+
 /** Why the host could never serve the existing group; null if it can. */
 export function reasonNotToJoin(group: KnownGroup, { host, founders, machine }: Opening): string | null {
   const isMember = group.voters.length > 0 ? isMemberOf(group, host) : group.founders.includes(host);

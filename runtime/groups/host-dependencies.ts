@@ -13,6 +13,18 @@ import type { HostTransport } from './host-transport.ts';
 import type { HostVersions } from './host-versions.ts';
 import type { RecordFile } from './known-groups.ts';
 
+/** What admission and the negotiation of versions say about the directory. */
+export interface HostAdmission {
+  /** Why the directory may not have names yet, and what to do; null if it may. */
+  awaitedUpgrade(): string | null;
+  /** The same for founding it with this host's `peers`. `neighbours` must end up in the same cluster. */
+  reasonNotToFound(neighbours: readonly string[]): string | null;
+  /** Undefined unless the host has said that it has no records of groups. */
+  peersOfNewHost(host: string): readonly string[] | undefined;
+  /** Lets a host that was started as a founder be added to the directory of others. */
+  becomeJoiner(): void;
+}
+
 export interface RaftHostDependencies {
   readonly id: string;
   /** Default: unknown. */
@@ -48,6 +60,8 @@ export interface RaftHostDependencies {
   readonly hasInternalEntries?: (() => boolean) | undefined;
   /** Default: the host may always campaign. */
   readonly admissionOf?: (group: string) => ServerAdmission;
+  /** Default: all hosts are new, run this build, and have the same `peers` unless they join. */
+  readonly admission?: HostAdmission;
   /** Asked only for the application's groups: the others always have the default timeouts. */
   readonly promisesOf?: (group: string) => PromiseRecord;
   /** Lets the simulator watch a group. */

@@ -28,6 +28,9 @@ type Links = Pick<HostTransport, 'calls' | 'isReachable'>;
 /** How often to check for idle groups. A group that was idle for a whole interval is quiesced. */
 const IDLE_CHECK_INTERVAL_MS = 1000;
 
+/** Lets the followers apply what a backup has written, and collects the groups for one call. */
+const REST_DELAY_MS = 20;
+
 /** The leader's request that a follower quiesce. Sent as JSON. */
 interface QuiesceRequest extends RestPoint {
   readonly name: string;
@@ -61,6 +64,8 @@ export class Quiescer {
    * the wake-up, which may never happen.
    */
   readonly #toWake = new Set<QuiescedPeers>();
+  /** The groups for which `restSoon` was called. */
+  readonly #woken: string[] = [];
   #timer: RunningTimer | null = null;
 
   constructor(groups: ReadonlyMap<string, OpenGroup>, links: Links, clock: Clock) {
@@ -77,7 +82,30 @@ export class Quiescer {
       groups.get(textOfBytes(name))?.clock.wake();
       return YES;
     });
+    links.calls.handle('rest', async (names) => {
+      for (const name of JSON.parse(textOfBytes(names))) this.#tryToQuiesce(name);
+      return YES;
+    });
     this.#scheduleCheck();
+  }
+
+  /**
+   * Has the group quiesced without waiting for the next check. A backup wakes all groups in turn, and their
+   * heartbeats would add up to more than a host can send.
+   */
+  restSoon(name: string): void {
+    if (this.#woken.push(name) > 1) return;
+    this.#clock.startTimer(REST_DELAY_MS, () => {
+      const byLeader = new Map<NodeId, string[]>();
+      for (const each of this.#woken.splice(0)) {
+        const { id, leaderId = null } = this.#groups.get(each)?.node.unusedState ?? {};
+        if (leaderId === id) this.#tryToQuiesce(each);
+        else if (leaderId !== null) byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), each]);
+      }
+      // If a call fails, the next check quiesces its groups.
+      for (const [leader, names] of byLeader)
+        this.#links.calls.call(leader, 'rest', bytesOfText(JSON.stringify(names))).catch(() => undefined);
+    });
   }
 
   /**
@@ -106,7 +134,13 @@ export class Quiescer {
     const state = group.node.unusedState;
     const before = this.#lastIndexes.get(group);
     this.#lastIndexes.set(group, state === null ? -1 : lastLogIndex(state));
-    if (state === null || before !== lastLogIndex(state)) return;
+    if (state !== null && before === lastLogIndex(state)) this.#tryToQuiesce(name);
+  }
+
+  #tryToQuiesce(name: string): void {
+    const group = this.#groups.get(name);
+    const state = group?.node.unusedState ?? null;
+    if (group === undefined || state === null || group.clock.isQuiesced) return;
     const connected = [...state.followers.keys()].filter((id) => this.#links.isReachable(id));
     if (leaderMayRest(state, connected)) this.#quiesce({ name, ...group }, state, connected);
   }

@@ -7,6 +7,8 @@
 const descriptions = {
   stopped: (id, where) =>
     `${id} is not running${where}. Check what its onProblem and onFailure have reported.`,
+  closed: (id, where) =>
+    `${id} has a vote${where}, but its program has not opened that. Call openGroup there. Or remove ${id} from the members, and call removeGroup.`,
   diskFull: (id) =>
     `The disk of ${id} is full. Free some space. If it has some, raise its limit of open files.`,
   noLeader: (id, where) =>

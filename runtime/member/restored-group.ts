@@ -3,11 +3,12 @@
 import type { Checksum } from '../../generated/messages/byte-reader.ts';
 import { type LogIndex, type NodeId, simpleConfiguration, type Term } from '../../generated/vocabulary.ts';
 import { allLocks } from '../calls/locks/lock-commands.ts';
-import { HISTORY_KEY, keysWith } from '../calls/store-keys.ts';
+import { keysWith } from '../calls/store-keys.ts';
 import { SessionMachine } from '../raft/sessions/session-machine.ts';
 import type { StateMachine } from '../raft/state-machine.ts';
 import type { Storage } from '../raft/storage/storage.ts';
 import { deletion } from '../store/build-requests.ts';
+import type { ByteString } from '../store/byte-string.ts';
 import { KeyValueMachine } from '../store/key-value-machine.ts';
 import { NodeSnapshotSink, NodeSnapshotSource } from './node-snapshot.ts';
 
@@ -21,8 +22,8 @@ export interface RestoredGroup {
   readonly members: Readonly<Record<string, string>>;
   /** All fencing tokens of the group will be higher than this. */
   readonly tokenFloor: number;
-  /** The value of HISTORY_KEY. */
-  readonly history: Uint8Array;
+  /** The keys to add, such as HISTORY_KEY. */
+  readonly keys: ReadonlyMap<ByteString, Uint8Array>;
   readonly checksum: Checksum;
 }
 
@@ -58,7 +59,7 @@ export async function writeRestoredGroup(storage: Storage, group: RestoredGroup)
 async function* restoredSnapshot({
   chunks,
   tokenFloor,
-  history,
+  keys,
   checksum,
 }: RestoredGroup): AsyncGenerator<Uint8Array> {
   const store = new RestoredStore({ checksum });
@@ -78,7 +79,7 @@ async function* restoredSnapshot({
   /** The new store, and what has arrived of the application's snapshot. */
   function* head() {
     sink.finish();
-    store.leaveOldCluster(tokenFloor, history);
+    store.leaveOldCluster(tokenFloor, keys);
     const machine = { next: () => own.shift() ?? null, close: ignore };
     const source = NodeSnapshotSource.of(machine, withSessions().snapshot(), version);
     for (let chunk = source.next(); chunk !== null; chunk = source.next()) yield chunk;
@@ -97,15 +98,15 @@ async function* restoredSnapshot({
 
 class RestoredStore extends KeyValueMachine {
   /**
-   * Deletes the old cluster's lock requests, members and client addresses, sets the history, and raises the
+   * Deletes the old cluster's lock requests, members and client addresses, adds the keys, and raises the
    * revision. The requests must go, because their fencing tokens are lower than some that were issued after
    * the backup.
    */
-  leaveOldCluster(revision: number, history: Uint8Array): void {
+  leaveOldCluster(revision: number, added: RestoredGroup['keys']): void {
     this.withStore(new Uint8Array(0), (store) => {
       for (const keys of [allLocks, keysWith('machines/members/'), keysWith('clients/addresses/')])
         store.deleteRange({ ...deletion(keys.key), ...keys });
-      store.putPlain(HISTORY_KEY, history);
+      for (const [key, value] of added) store.putPlain(key, value);
       store.skipRevisions(revision - store.revision);
     });
   }

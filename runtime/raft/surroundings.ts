@@ -1,7 +1,7 @@
 /** What the node or host around a server knows, and the server's chart cannot find out by itself. */
 
 import type { CampaignBar, LeaseLimits, ServerEvent, ServerState } from '../../generated/vocabulary.ts';
-import { bootServerState, lastLogIndex, startDelayMs } from '../../generated/vocabulary.ts';
+import { bootServerState, lastLogIndex } from '../../generated/vocabulary.ts';
 import type { RaftNodeSettings } from './raft-node-options.ts';
 import type { PendingWrites } from './requests/pending-writes.ts';
 import type { DiskImage } from './storage/storage.ts';
@@ -11,12 +11,14 @@ export interface ServerAdmission {
   campaignBar(hasEntries: boolean): CampaignBar | null;
   /** Called at each election timeout that passes without a campaign, so that the operator learns why. */
   onBarred(bar: CampaignBar): void;
+  /** On a host: what a new group is waiting for, and what to do. */
+  awaitedText?(): string;
 }
 
 /** The durable settings under which a server has last promised leaders not to elect another one. */
 export interface PromiseRecord {
-  /** Null if they are unknown. Throws StorageFailedError. */
-  read(): LeaseLimits | null;
+  /** For how long a server with these settings must still wait. Throws StorageFailedError. */
+  delayMs(present: LeaseLimits, mayHaveGrantedLease: boolean): number;
   /** Resolves once the present ones are durable. Rejects with StorageFailedError. */
   write(present: LeaseLimits): Promise<void>;
 }
@@ -64,8 +66,7 @@ export async function outlastPromises(
 ): Promise<void> {
   const { id, leaseLimits, clock, onProblem } = settings;
   const { mayHaveGrantedLease } = bootServerState({ ...settings, ...image });
-  const last = mayHaveGrantedLease ? record.read() : null;
-  const delayMs = last === null ? 0 : startDelayMs(last, leaseLimits);
+  const delayMs = record.delayMs(leaseLimits, mayHaveGrantedLease);
   const detail =
     `${id} starts in ${Math.ceil(delayMs / 1000)} s. Its election timeout or read mode has changed, and it must ` +
     'first keep what its last run may have promised a leader. This happens once.';

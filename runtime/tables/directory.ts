@@ -1,4 +1,4 @@
-/** The directory: a Raft group that stores the records of all tables and hosts. Every host follows it. */
+/** The directory's records of all tables and hosts. Every host follows them. */
 
 import { membersOf } from '../../generated/vocabulary.ts';
 import { defined } from '../base/assert.ts';
@@ -19,7 +19,7 @@ import { activeShards, type TableRecord } from './table-record.ts';
 /** The prefix of the map that has a record for each table. */
 const TABLES = prefixOf('map', 'tables');
 /** The only key of the map 'hosts'. */
-const HOSTS = `${prefixOf('map', 'hosts')}all` as ByteString;
+export const HOSTS = `${prefixOf('map', 'hosts')}all` as ByteString;
 
 export interface DirectoryListener {
   onTable(name: string, record: TableRecord): void;

@@ -1,25 +1,28 @@
 /**
  * Keeps a host's replicas of the directory and of the shared group open, whatever its own program uses: once
- * any host needs these groups, every host runs them. Until then they do not exist, because hosts that have
- * only their own groups need not agree on `peers`, and could not found them.
+ * any host needs these groups, every founder runs them.
  */
 
 import { membersOf, type NodeId } from '../../generated/vocabulary.ts';
 import { NotLeaderError, type RaftError } from '../base/errors.ts';
-import { bytesOfText, textOfBytes } from '../calls/store-keys.ts';
+import { bytesOfText, HISTORY_KEY, textOfBytes } from '../calls/store-keys.ts';
 import { DIRECTORY, isTransientFailure, SHARED_GROUP } from '../groups/raft-host.ts';
-import { isRestoredMarker } from '../raft/restored-marker.ts';
 import { range } from '../store/build-requests.ts';
 import type { ByteString } from '../store/byte-string.ts';
-import type { RangeResult } from '../store/results.ts';
+import type { KvResult, RangeResult } from '../store/results.ts';
 import { serveGroupQuorums } from './group-quorums.ts';
 import { HostRemovedError } from './host-record.ts';
 import { SHARD_GROUP_PREFIX, type TableHost } from './host-tables.ts';
+import { NameService } from './name-service.ts';
 import { areSameHosts } from './planner/shared-group.ts';
 
 const CHECK_INTERVAL_MS = 1000;
-const firstKeys = range({ key: '\0' as ByteString, rangeEnd: '\0' as ByteString }, { limit: 2 });
+export const firstKeys = range({ key: '\0' as ByteString, rangeEnd: '\0' as ByteString }, { limit: 2 });
 const nothing = new Uint8Array(0);
+
+/** For the response to `firstKeys`. A restore gives the shared group an id, even if nothing uses it. */
+export const hasNoData = (keys: KvResult) =>
+  (keys as RangeResult).kvs.every(({ key }) => key === HISTORY_KEY);
 
 /** Asks another host to open the directory. Sent as JSON. */
 interface Invitation {
@@ -28,9 +31,12 @@ interface Invitation {
   readonly hasSharedGroup: boolean;
   /** Whether the directory has had a leader, so that its founders are settled. */
   readonly isFounded: boolean;
+  /** Whether admission has found that no other founders are possible, whatever `peers` the receiver has. */
+  readonly isAgreed?: boolean;
 }
 
 export class InternalGroups {
+  readonly names: NameService;
   readonly #host: TableHost;
   /** The hosts that were invited on their present connection. */
   readonly #invited = new Map<NodeId, { hasDeclined: boolean }>();
@@ -38,12 +44,19 @@ export class InternalGroups {
   #readAtMs: number | null = null;
   /** Whether another host has said that the directory is founded. */
   #isFounded = false;
+  /** See `Invitation`. */
+  #isAgreed = false;
+  #hasReportedFailure = false;
 
   /** Only registers handlers, because the host is still being constructed. */
   constructor(host: TableHost) {
     this.#host = host;
     const { links } = host;
     serveGroupQuorums(host);
+    this.names = new NameService(host, {
+      found: () => this.#found(),
+      join: (founders) => this.#join(founders),
+    });
     links.calls.handle('invite', async (request) => this.#onInvitation(JSON.parse(textOfBytes(request))));
     links.calls.handle('removed', async () => {
       host.stopWith(new HostRemovedError(host.id));
@@ -71,14 +84,35 @@ export class InternalGroups {
     host.backgroundClock.startTimer(CHECK_INTERVAL_MS, () => this.start());
   }
 
-  #open(name: string): void {
+  #open(name: string, founders?: readonly string[]): void {
     const host = this.#host;
-    if (host.nodeOf(name) !== undefined) return;
-    const opening = name === DIRECTORY ? host.openTables() : host.openSharedGroup();
+    if (host.nodeOf(name) !== undefined || (name === DIRECTORY && this.#hasReportedFailure)) return;
+    const opening = name === DIRECTORY ? host.openTables(founders) : host.openSharedGroup();
+    const fail = (cause: RaftError) =>
+      name === DIRECTORY ? this.failDirectory(cause) : host.stopWith(cause);
     opening.then(
       () => this.#readDirectory(),
-      (cause: RaftError) => isTransientFailure(cause) || host.isStopped || host.stopWith(cause),
+      (cause: RaftError) => isTransientFailure(cause) || host.isStopped || fail(cause),
     );
+  }
+
+  /** Founds the directory with this host's `peers`. */
+  #found(): void {
+    const peers = Object.keys(this.#host.peers);
+    if (this.#isAgreed) return;
+    this.#isAgreed = !this.#host.hasGroup(DIRECTORY) || areSameHosts(this.#host.sharedVoters, peers);
+    this.#invited.clear();
+    this.#open(DIRECTORY, peers);
+    this.invite();
+  }
+
+  /** Opens a replica of the directory that these hosts have founded. */
+  #join(founders: readonly string[]): void {
+    const host = this.#host;
+    if (host.hasGroup(DIRECTORY) || host.lacksInternalGroups) return;
+    const isFounder = !host.joinExisting && founders.includes(host.id);
+    if (!isFounder) host.admission?.becomeJoiner();
+    this.#open(DIRECTORY, isFounder ? founders : []);
   }
 
   #readDirectory(): void {
@@ -97,14 +131,13 @@ export class InternalGroups {
     if (directory?.isRunning !== true) return;
     const { configuration, lastLogIndex } = directory.status();
     const peers = Object.keys(host.peers) as NodeId[];
-    // If the voters were replaced outside the directory, their successors decline: it is then leftover.
-    const guests = [...membersOf(configuration), ...(host.hasLeftDirectory ? peers : [])];
     const invitation: Invitation = {
       founders: host.sharedVoters,
       hasSharedGroup: host.hasGroup(SHARED_GROUP),
       isFounded: lastLogIndex > 0,
+      isAgreed: this.#isAgreed,
     };
-    for (const peer of lastLogIndex > 0 ? guests : peers) {
+    for (const peer of lastLogIndex > 0 ? membersOf(configuration) : peers) {
       if (peer === host.id || this.#invited.has(peer) || !host.links.isReachable(peer)) continue;
       const invited = { hasDeclined: false };
       this.#invited.set(peer, invited);
@@ -117,8 +150,9 @@ export class InternalGroups {
     }
   }
 
-  #onInvitation({ founders, hasSharedGroup, isFounded }: Invitation): Uint8Array {
+  #onInvitation({ founders, hasSharedGroup, isFounded, isAgreed }: Invitation): Uint8Array {
     const host = this.#host;
+    if (isAgreed === true) this.#join(founders);
     const own = host.sharedVoters;
     // The initial voters of a group are final, so a host with other `peers` must not found it unasked. Nor
     // does a host that has joined only for the application's groups become a member.
@@ -133,23 +167,45 @@ export class InternalGroups {
     return nothing;
   }
 
-  /**
-   * A restore creates both groups, for the id of its history and fencing tokens. A program that never uses
-   * them replaces its hosts with `reconfigure` alone, so neither backups nor health may need their quorum.
-   */
-  areUnused(): boolean {
+  /** Whether no program uses tables, locks, maps or typed machines, as far as this host's replicas show. */
+  holdOnlyNames(): boolean {
     const host = this.#host;
-    if (host.usedGroups.size > 0 || !host.hasRestoredHistory) return false;
-    // A host that was added later may have tried to use them, in vain.
-    if (!host.sharedVoters.some(isRestoredMarker)) return !host.hasInternalEntries;
-    const [shared, directory] = [host.nodeOf(SHARED_GROUP), host.tables?.directory];
-    if (shared?.hasUnappliedCommands !== false || !directory?.node.isRunning) return false;
-    // The first snapshot brings one key, the id of the history. Until then, nothing is known.
-    if ((shared.sharedStore.readLocal(firstKeys) as RangeResult).kvs.length !== 1) return false;
-    const hasShards = host.storedGroups.some((name) => name.startsWith(SHARD_GROUP_PREFIX));
-    if (hasShards || directory.tables.size > 0 || directory.node.status().lastApplied === 0) return false;
-    // An unapplied entry may create a table. But if the voters were replaced, none is ever applied.
-    return !directory.node.hasUnappliedCommands || host.hasLeftDirectory;
+    if (host.usedGroups.has(SHARED_GROUP) || (host.tables?.directory.tables.size ?? 0) > 0) return false;
+    // The records of tables may not have been replayed yet.
+    if (this.#readAtMs === null && this.#storedShards().length > 0) return false;
+    const shared = host.nodeOf(SHARED_GROUP);
+    if (shared === undefined) return !host.hasGroup(SHARED_GROUP);
+    return (
+      shared.isRunning && hasNoData(shared.sharedStore.readLocal(firstKeys)) && !shared.hasUnappliedCommands
+    );
+  }
+
+  /** Those of the directory and the shared group that this host stores, unless they hold only names. */
+  inUse(): readonly string[] {
+    return this.holdOnlyNames() ? [] : [DIRECTORY, SHARED_GROUP].filter((name) => this.#host.hasGroup(name));
+  }
+
+  /** Stops the host, unless it runs only the application's groups, which need no replica of the directory. */
+  failDirectory(cause: RaftError): void {
+    const host = this.#host;
+    if (host.isStopped || this.#hasReportedFailure) return;
+    if (!this.#servesOnlyOwnGroups()) return host.stopWith(cause);
+    this.#hasReportedFailure = true;
+    const detail =
+      `The directory has stopped on ${host.id}, whose own groups go on. New groups need a majority of the ` +
+      `directory, so restart ${host.id}, or replace it if its replica is damaged. ${cause.message}`;
+    host.onProblem({ kind: 'damagedPart', peer: null, detail });
+  }
+
+  /** Without groups of its own, a host cannot tell until the replay whether the directory has tables. */
+  #servesOnlyOwnGroups(): boolean {
+    const host = this.#host;
+    if (host.usedGroups.size > 0 || !this.holdOnlyNames()) return false;
+    return host.knownGroups.records.hasOwnReplicas || host.nodeOf(DIRECTORY)?.hasUnappliedCommands === false;
+  }
+
+  #storedShards(): readonly string[] {
+    return this.#host.storedGroups.filter((name) => name.startsWith(SHARD_GROUP_PREFIX));
   }
 
   /**
@@ -160,7 +216,7 @@ export class InternalGroups {
     const host = this.#host;
     const isDeclined = [...this.#invited.values()].some((peer) => peer.hasDeclined);
     const isLeftover =
-      host.usedGroups.size === 0 && (isDeclined || host.lacksInternalGroups || this.areUnused());
+      host.usedGroups.size === 0 && (isDeclined || host.lacksInternalGroups || this.#servesOnlyOwnGroups());
     const isDue = (name: string) => {
       const node = host.nodeOf(name);
       const isEmpty = node?.isRunning === true && node.status().lastLogIndex === 0;
@@ -169,8 +225,7 @@ export class InternalGroups {
     };
     const due = [DIRECTORY, SHARED_GROUP].filter(isDue);
     if (!due.includes(DIRECTORY)) return due;
-    const stored =
-      this.#readAtMs === null ? host.storedGroups.filter((name) => name.startsWith(SHARD_GROUP_PREFIX)) : [];
+    const stored = this.#readAtMs === null ? this.#storedShards() : [];
     const replicas = host.tables?.replicaGroups(this.#readAtMs ?? Number.POSITIVE_INFINITY);
     return [...due, ...stored, ...(replicas ?? [])];
   }

@@ -14,12 +14,12 @@ import {
 } from './backup-file.ts';
 import { type GroupHeader, labelOf, labelOfNamesake, type Manifest } from './backup-headers.ts';
 import {
+  copiesByGroup,
   firstHeaders,
   headerOfFile,
   isSaved,
   mixtureIn,
   newestCopy,
-  withoutDeleted,
 } from './combine-files.ts';
 import type { KeptFile } from './kept-files.ts';
 import { ancestorsAfter, latestHistory, markOf } from './lineage.ts';
@@ -68,10 +68,15 @@ export const NO_CUT =
   'one. That happens while a host is overloaded or short of memory, or creates groups all the time, or if ' +
   'an old release has written the file.';
 
-/** What a new backup says if it lacks a group; null if it lacks none. */
-export function lackedGroupsText(file: string, { missing }: BackupContents): string | null {
-  const lacked = missing.filter((item) => !item.endsWith(BEING_RESTORED));
-  if (lacked.length === 0) return null;
+/** What a new backup says if it lacks a group, or is not from one moment; otherwise null. */
+export function shortfallOf(
+  file: string,
+  { missing, warnings }: BackupContents,
+  allowMissing = false,
+): string | null {
+  const lacked = allowMissing ? [] : missing.filter((item) => !item.endsWith(BEING_RESTORED));
+  if (lacked.length === 0)
+    return warnings.includes(NO_CUT) ? `The backup ${file} was written. ${NO_CUT} Back up again.` : null;
   return (
     `The backup ${file} was written, but lacks ${lacked.join(', ')}. Start the hosts that are down, and use one ` +
     'on which all groups are open and have a leader. Or set allowMissing (--allow-missing), and back up the ' +
@@ -121,14 +126,9 @@ export async function readBackup(
   const manifests = stored.flatMap(({ header }) => ('member' in header ? [header] : []));
   const [first] = manifests;
   checkOneCluster(manifests);
-  const copies = stored.filter((item): item is StoredItem<GroupHeader> => 'group' in item.header);
-  const copiesOf = (group: string) =>
-    withoutDeleted(
-      copies.filter(({ header }) => header.group === group),
-      stored,
-    );
-  const wanted = copies.map(({ header }) => header.group).filter((group) => copiesOf(group).length > 0);
-  const groups = new Map(wanted.map((group) => [group, newestCopy(copiesOf(group), stored)]));
+  const firsts = firstHeaders(stored);
+  const copies = copiesByGroup(stored);
+  const groups = new Map([...copies].map(([group, all]) => [group, newestCopy(all, firsts)]));
   const names = new Set(stored.flatMap(({ header }) => ('name' in header ? [header.name] : [])));
   // Without any name, `sourcesOf` explains why these shards cannot be used.
   const isNameless = names.size === 0 && stored.some(isOfAllShards);
@@ -141,7 +141,7 @@ export async function readBackup(
   const lacking = [
     ...new Set(missing.map(labelOf)),
     ...new Set(manifests.flatMap(({ namesakes = [] }) => namesakes.map(labelOfNamesake))),
-    ...[...groups.keys()].flatMap((group) => unsavedReplicaOf(group, copiesOf(group), stored)),
+    ...[...copies].flatMap(([group, all]) => unsavedReplicaOf(group, all, firsts)),
     ...tables.flatMap(({ header, missing }) =>
       missing.length > 0 ? [`key ranges of ${labelOf(header)}`] : [],
     ),
@@ -151,7 +151,7 @@ export async function readBackup(
     manifests.flatMap(({ restoring = [] }) => restoring).filter((name) => !names.has(name)),
   );
   const unknown = new Set(manifests.flatMap((manifest) => manifest.unknown ?? []));
-  const directories = firstHeaders(stored).flatMap(({ header }) => markOf(header) ?? []);
+  const directories = firsts.flatMap(({ header }) => markOf(header) ?? []);
   const description = stored.map(({ header, bytes }) => JSON.stringify([header, bytes])).sort();
   return {
     groups,
@@ -203,7 +203,7 @@ function unsavedReplicaOf(group: string, copies: readonly StoredItem[], stored: 
   return `the surviving replica of ${labelOf({ group })} (run tables save again with --machines)`;
 }
 
-/** Only a majority of the hosts knows every group, and a recovery has lost that. */
+/** Only a majority of the directory knows every group, and a recovery has lost that. */
 function warningsOf(
   stored: readonly StoredItem[],
   groups: readonly StoredItem<GroupHeader>[],

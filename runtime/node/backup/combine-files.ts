@@ -93,11 +93,27 @@ export function mixtureIn(items: readonly StoredItem[]): string | null {
 export const headerOfFile = ({ file }: Pick<StoredItem, 'file'>, all: readonly StoredItem[]) =>
   defined(all.find((item) => item.file === file)).header;
 
+/** The copies from which each group may be restored. */
+export function copiesByGroup(
+  stored: readonly StoredItem[],
+): ReadonlyMap<string, readonly StoredItem<GroupHeader>[]> {
+  const byGroup = new Map<string, readonly StoredItem<GroupHeader>[]>();
+  for (const copy of stored.filter((item): item is StoredItem<GroupHeader> => 'group' in item.header))
+    byGroup.set(copy.header.group, [...(byGroup.get(copy.header.group) ?? []), copy]);
+  const firsts = firstHeaders(stored);
+  const ids = new Set(firsts.flatMap(({ header }) => ('member' in header ? (header.deleted ?? []) : [])));
+  const wanted = [...byGroup].map(([group, copies]) => [group, withoutDeleted(copies, ids, firsts)] as const);
+  return new Map(wanted.filter(([, copies]) => copies.length > 0));
+}
+
 /** Leaves out the copies of a group that was deleted, if another has its name, even one that is missing. */
-export function withoutDeleted(copies: readonly StoredItem<GroupHeader>[], all: readonly StoredItem[]) {
-  const ids = all.flatMap(({ header }) => ('member' in header ? (header.deleted ?? []) : []));
+function withoutDeleted(
+  copies: readonly StoredItem<GroupHeader>[],
+  ids: ReadonlySet<string>,
+  all: readonly StoredItem[],
+) {
   const deleted = copies.flatMap(({ header: { history } }) =>
-    history && ids.includes(history.id) ? history : [],
+    history && ids.has(history.id) ? history : [],
   );
   const others = copies.filter(
     ({ header: { history } }) =>

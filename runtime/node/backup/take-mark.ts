@@ -16,6 +16,8 @@ import { withRetries } from './retries.ts';
 export async function historyOfGroup(member: object, node: RaftNode): Promise<History | null> {
   const keeper = historyKeeperOf(member);
   if (member === node && keeper?.history != null) return keeper.history;
+  const stored = historyIn(await node.sharedStore.read(readHistory));
+  if (stored !== null) return stored;
   const settle = async () => await keeper?.settle(node);
   const isBusy = (cause: unknown) => cause instanceof QueueFullError && !node.status().diskIsFull;
   await withRetries(environmentOf(member).clock, settle, isBusy).catch((cause: unknown) => {

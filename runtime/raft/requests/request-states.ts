@@ -235,11 +235,15 @@ const delays: Readonly<Partial<Record<RequestState, string>>> = {
 /**
  * Null unless the server takes no request because its cluster or group has not begun, or is being restored.
  */
-export function errorBeforeStart(server: ServerState | undefined, kind: RequestKind): NoLeaderError | null {
+export function errorBeforeStart(
+  server: ServerState | undefined,
+  kind: RequestKind,
+  awaitedText: () => string,
+): NoLeaderError | null {
   if (server === undefined) return null;
   const bar = server.campaignBar;
   if (bar?.reason === 'awaitsFounders') return new NoLeaderError(awaitedFoundersText(bar.peers));
-  if (bar?.reason === 'awaitsHosts') return new NoLeaderError(awaitedHostsText(bar.peers));
+  if (bar?.reason === 'awaitsHosts') return new NoLeaderError(awaitedText());
   if (kind !== 'command' || server.leaderId === null || !holdsCommands(server)) return null;
   return new NoLeaderError(
     'Nothing was proposed: after a restore, writes wait until enough members have the data. Start the other ' +
@@ -253,11 +257,6 @@ export const errorDuringSave = (): RaftError =>
       'its disk and the other members, then try again.',
     'refused',
   );
-
-export const awaitedHostsText = (hosts: readonly string[]) =>
-  'A new group gets its first leader once a majority of the hosts has confirmed that its name is free, and ' +
-  `${hosts.join(', ') || 'this host'} has not. Start it, and check its disk space. If it is gone for good, call ` +
-  'removeHost, or take it out of peers.';
 
 export const awaitedFoundersText = (founders: readonly string[]) =>
   `This new cluster has no leader yet: it is founded by all its founders, and this server has not met ` +

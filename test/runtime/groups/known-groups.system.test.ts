@@ -1,4 +1,4 @@
-/** Every host knows every group, so a name is founded once. */
+/** The directory has the names of all groups, so a name is founded once. */
 
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,20 +26,27 @@ async function threeHosts(options = onlyGroups) {
   const cluster = await LibraryCluster.prepare('a', 'b', 'c');
   const start = (id: string, more = {}) => cluster.host(id, { ...(options as object), ...more });
   const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
-  await expect.poll(() => [a, b, c].flatMap(({ knownGroups }) => knownGroups.strangers)).toEqual([]);
+  await expect
+    .poll(() => [a, b, c].map(({ admission }) => admission?.awaitedUpgrade()))
+    .toEqual([null, null, null]);
   return { cluster, start, a, b, c };
 }
 
-it('a host that is no member cannot open a group, even after a restart while its hosts are down', async () => {
+it('without the directory, a replica with data serves, and a new one waits and says why', async () => {
   const { start, a, b, c } = await threeHosts();
   await write(await c.openGroup('audit', { members: ['c'] }));
-  await expect.poll(() => a.knownGroups.groupsNamed('audit')[0]?.isFounded).toBe(true);
   await Promise.all([a, b, c].map((host) => host.close()));
 
-  const again = await start('a');
+  const again = await start('c');
 
-  await expect(again.openGroup('audit')).rejects.toThrow('it exists on c, and a is not a member');
-  expect(again.groupNames).toEqual([]);
+  expect(await read(await again.openGroup('audit'))).toBe('paid');
+  expect(again.isReady()).toBe(true);
+  const stock = await again.openGroup('stock', { members: ['c'], requestLimits: { requestTimeoutMs: 1000 } });
+  await expect(openMap(stock, 'orders').get('1')).rejects.toThrow(
+    'The directory needs a majority of a, b, c',
+  );
+  await start('a');
+  await write(stock);
 });
 
 it('added hosts that have not met the cluster found nothing, and can join the group later', async () => {
@@ -58,7 +65,7 @@ it('added hosts that have not met the cluster found nothing, and can join the gr
   };
   const [copy] = await Promise.all(added.map((host) => host.openGroup('orders', options)));
   await expect(openMap(copy as RaftNode, 'orders').get('1')).rejects.toThrow(
-    /confirmed that its name is free, and a/,
+    /founded by all|a must be running/,
   );
 
   const real = await (await cluster.host('a', onlyGroups)).openGroup('orders');
@@ -159,7 +166,7 @@ it('a backup says so if too few hosts respond to know all groups', async () => {
   await write(await a.openGroup('orders', { members: ['a'] }));
   await Promise.all([b.close(), c.close()]);
 
-  await expect(backUp(a, newFile())).rejects.toThrow('lacks any group that only b, c can tell of');
+  await expect(backUp(a, newFile())).rejects.toThrow(/lacks any group .*needs a majority of a, b, c/);
 });
 
 it('removeHost refuses a host that has the only replica of a group', async () => {
@@ -230,7 +237,7 @@ it('a member that no host knows is refused', async () => {
 it('a backup that began without a majority takes no older group for a new one', async () => {
   const { a, b, c } = await threeHosts();
   await write(await c.openGroup('stock', { members: ['c'] }));
-  vi.spyOn(c.knownGroups, 'poll').mockImplementation(async () => new Set(['c']));
+  vi.spyOn(c.knownGroups, 'read').mockResolvedValue('No majority.');
   vi.spyOn(c, 'dialledMs', 'get').mockReturnValue(Number.NEGATIVE_INFINITY);
   const due = await listDueGroups(c);
   vi.restoreAllMocks();
@@ -245,14 +252,14 @@ it('a group that begins during a backup does not fail it', async () => {
   const { a, b, c } = await threeHosts();
   const openEverywhere = (name: string) => Promise.all([a, b, c].map((host) => host.openGroup(name)));
   await write((await openEverywhere('orders'))[0] as RaftNode);
-  const poll = a.knownGroups.poll.bind(a.knownGroups);
+  const readNames = a.knownGroups.read.bind(a.knownGroups);
   let count = 0;
-  vi.spyOn(a.knownGroups, 'poll').mockImplementation(async (purpose) => {
-    if (purpose === 'read' && ++count > 2 && count < 6) {
+  vi.spyOn(a.knownGroups, 'read').mockImplementation(async () => {
+    if (++count > 2 && count < 6) {
       const name = `room-${count}`;
       await Promise.all([b, c].map(async (host) => write(await host.openGroup(name))));
     }
-    return await poll(purpose);
+    return await readNames();
   });
 
   const { missing } = await backUp(a, newFile());

@@ -6,7 +6,7 @@ import { NoLeaderError, RaftError } from '../../../runtime/base/errors.ts';
 import { isTooOldForPeer, OLD_PEER_STEP } from '../../../runtime/base/package-version.ts';
 import { messageOf } from '../../../runtime/base/value-kinds.ts';
 import { jsonLine, visibleText } from '../../../runtime/base/visible-text.ts';
-import { checkBackup, lackedGroupsText, saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
+import { checkBackup, saveBackup, shortfallOf } from '../../../runtime/node/backup/backup-contents.ts';
 import type { BackupSink } from '../../../runtime/node/backup/backup-file.ts';
 import { datedFileOf, pruneDatedFiles } from '../../../runtime/node/backup/dated-files.ts';
 import { keptLines } from '../../../runtime/node/backup/kept-files.ts';
@@ -173,7 +173,7 @@ const actions = {
       return Promise.race([ask(flags, request, { progress: onStep, chunk }), interrupted]);
     };
     const contents = await saveBackup(systemEnvironment, file, download, { onProgress });
-    const lack = flags.allowMissing === true ? null : lackedGroupsText(file, contents);
+    const lack = shortfallOf(file, contents, flags.allowMissing);
     const hasFailed = lack !== null;
     const result = lack ?? `Saved and checked ${file}.`;
     const lines = [...contentsLines(contents), '', ...keptLines(contents.kept), result];

@@ -7,12 +7,21 @@ const PRUNING = 'runtime/node/backup/prune-files.ts';
 export const lifeBugs: readonly KnownBug[] = [
   {
     id: 'name-founded-twice',
-    name: 'a host ignores what the others know about the name of a new group',
+    name: 'a host ignores what the directory has about the name of a new group',
     why: 'Hosts that are no members serve a second, empty copy of the group.',
     simulation: { mode: 'life', check: 'one group', firstSeed: 1 },
-    path: 'runtime/groups/local-groups.ts',
+    path: 'runtime/groups/claims.ts',
     from: 'const { name } = wanted;\nconst stored = this.#storage.initialVotersOf(name);',
     to: 'const { name } = wanted;\nconst stored = this.#storage.initialVotersOf(name);\nif (!stored) return wanted.founders;',
+  },
+  {
+    id: 'name-decided-from-stale-records',
+    name: 'a host decides about a name from the records that it has, if the directory does not confirm them',
+    why: 'A host that was away founds a name that others have taken meanwhile.',
+    simulation: { mode: 'life', check: 'one group', firstSeed: 1 },
+    path: 'runtime/groups/name-sync.ts',
+    from: 'const isAgreed = result?.isDone === true && result.removed.length === removed.length;',
+    to: 'const isAgreed = true;',
   },
   {
     id: 'backup-knows-only-own-groups',
@@ -20,8 +29,8 @@ export const lifeBugs: readonly KnownBug[] = [
     why: 'It omits their groups without a word.',
     simulation: { mode: 'life', check: 'backup', firstSeed: 2 },
     path: 'runtime/node/backup/host-data.ts',
-    from: '(known.hasNeverBegun(group, heard) ? [] : group.name)',
-    to: '(groupNames.includes(group.name) ? group.name : [])',
+    from: '(mayHaveBegun(group) ? group.name : [])',
+    to: '(knownGroups.records.own(group.name).length > 0 ? group.name : [])',
   },
   {
     id: 'backup-reads-each-in-turn',

@@ -7,6 +7,7 @@ import {
   type NodeId,
   type PeerMessage,
   type ServerState,
+  startDelayMs,
 } from '../../../generated/vocabulary.ts';
 import { RaftNode } from '../../../runtime/member/raft-node.ts';
 import type { NodeStatus } from '../../../runtime/raft/node-status.ts';
@@ -255,7 +256,8 @@ export class SimulatedServer extends PausableProcess implements Port {
       core: observedCore(this.#observer(life), world.trace?.coreOf(core) ?? core),
     };
     const promises = {
-      read: () => this.#promised,
+      delayMs: (present: LeaseLimits, mayHaveGrantedLease: boolean) =>
+        mayHaveGrantedLease ? startDelayMs(this.#promised ?? present, present) : 0,
       write: async (leaseLimits: LeaseLimits) => {
         this.#promised = leaseLimits;
       },

@@ -14,7 +14,7 @@ import { MemorySockets } from '../../../../runtime/node/testing/memory-sockets.t
 import { RunningClock } from '../../../../runtime/node/testing/running-clock.ts';
 import type { TransportProblem } from '../../../../runtime/node/transport/transport-problem.ts';
 
-/** With `group`, the data is in a group of the application, and the hosts have no common log. */
+/** With `group`, the data is in a group of the application, and the directory has only its name. */
 export type MemberKind = 'node' | 'host' | 'group';
 
 export const NAMES = ['n1', 'n2', 'n3'];
@@ -43,6 +43,19 @@ export class MemoryMembers {
 
   /** Starts a member in the directory `disk`, or restarts it. Returns its map. */
   async start(id: string, options: Partial<OpenNodeOptions> = {}, disk = id): Promise<SharedMap<number>> {
+    const member = await this.#open(id, options, disk);
+    return openMap(
+      this.#kind === 'group' ? await (member as RaftHost).openGroup('orders') : member,
+      'orders',
+    );
+  }
+
+  /** Starts a host that lists these ids, or restarts it, and opens no group. */
+  async host(id: string, ids: readonly string[] = NAMES, joinExisting = false): Promise<RaftHost> {
+    return (await this.#open(id, { peers: peersOf(ids), joinExisting }, id)) as RaftHost;
+  }
+
+  async #open(id: string, options: Partial<OpenNodeOptions>, disk: string): Promise<RaftNode | RaftHost> {
     await this.stop(disk);
     const all = {
       id,
@@ -55,10 +68,7 @@ export class MemoryMembers {
     };
     const member = await (this.#kind === 'node' ? openNodeIn : openHostIn)(this.#environmentOf(id), all);
     this.#running.set(disk, member);
-    return openMap(
-      this.#kind === 'group' ? await (member as RaftHost).openGroup('orders') : member,
-      'orders',
-    );
+    return member;
   }
 
   node(disk: string): RaftNode {

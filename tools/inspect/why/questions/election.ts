@@ -86,7 +86,7 @@ function withoutCandidate(cluster: AskedCluster): Answer {
 
 const barTexts: Readonly<Record<BarReason, (peers: string) => string>> = {
   awaitsFounders: (peers) => `it has not met all founders, and waits for ${peers}`,
-  awaitsHosts: (peers) => `its group is new, and waits for ${peers} to confirm the name`,
+  awaitsHosts: (peers) => `its group is new, and waits for ${peers || 'the directory'} to record the name`,
   listensForPeers: () => 'it is the only founder, and first listens for former peers',
   metCluster: (peers) => `it has met ${peers} of a cluster that has not admitted it`,
   lacksEntries: () => 'it has no entries yet',

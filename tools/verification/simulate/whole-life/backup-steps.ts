@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { backUp } from '../../../../runtime/node/backup/back-up.ts';
-import type { BackupContents } from '../../../../runtime/node/backup/backup-contents.ts';
+import { type BackupContents, NO_CUT } from '../../../../runtime/node/backup/backup-contents.ts';
 import { checkFiles, labelsIn, namesAsMissing } from './backup-check.ts';
 import { BACKUP_FOLDER } from './backup-folder.ts';
 import { BackupLoad } from './backup-load.ts';
@@ -24,9 +24,7 @@ export const backUpCluster: Step = (cluster) => {
   if (data.length === 0) return null;
   return async () => {
     operator.note('back up');
-    // A restore creates the internal groups even if the program has no use for them. They need a quorum.
-    const hasUnusedGroups = operator.plan.program === 'groups' && cluster.generation > 0;
-    const mustSucceed = data.every((set) => cluster.serves(set)) && (!hasUnusedGroups || cluster.hasQuorum);
+    const mustSucceed = data.every((set) => cluster.serves(set));
     if (mustSucceed) await operator.insist('back up', () => runJob(cluster), 120_000);
     else await operator.attempt(() => runJob(cluster), 600_000);
   };
@@ -75,9 +73,9 @@ const backUpWithoutHosts: Step = (cluster) => {
     const machine = operator.random.pick(cluster.running);
     // Each night has a group that is gone the next day, so that each file has something that the next lacks.
     for (let night = operator.random.pick([1, NIGHT_COUNT]); night > 0; night -= 1) {
-      const passing = await foundGroup(cluster, cluster.newName('g'), [machine]);
+      const passing = cluster.hasQuorum && (await foundGroup(cluster, cluster.newName('g'), [machine]));
       await tryBackup(cluster, machine);
-      await removeGroup(cluster, passing);
+      if (passing) await removeGroup(cluster, passing);
     }
     await cluster.start(hosts);
   };
@@ -96,7 +94,7 @@ async function runJob(cluster: Cluster): Promise<void> {
   if (complete !== undefined) {
     const { missing } = await backUpTo(cluster, complete, NIGHTLY, false);
     cluster.lastBackup = [NIGHTLY];
-    const isDue = (line: string) => cluster.hasMajorityOfHosts || !line.startsWith('any group');
+    const isDue = (line: string) => cluster.hasQuorum || !line.startsWith('any group');
     if (missing.some(isDue)) throw new Error(`It lacks ${missing.join(', ')}.`);
     return;
   }
@@ -150,7 +148,8 @@ async function runBackup(cluster: Cluster, machine: MemberMachine, path: string,
     `  ${machine.id} to ${path}: ${labelsIn(contents).join(', ')}; missing [${contents.missing}]`,
   );
   const lacksGroup = cluster.groups.some((group) => namesAsMissing(contents, group));
-  if (allowMissing ? isIncomplete : lacksGroup && !isIncomplete)
+  const isTorn = contents.warnings.includes(NO_CUT);
+  if (isIncomplete ? allowMissing && !isTorn : isTorn || (lacksGroup && !allowMissing))
     operator.fail(
       'backup',
       `With allowMissing: ${allowMissing}, it ${isIncomplete ? 'rejects' : 'resolves'}.`,

@@ -1,0 +1,101 @@
+/**
+ * @compat 0.6.0 Its hosts pass their records to each other, and found a group once a majority has saved the
+ * claim. Until the directory takes over, this host saves theirs, and tells its own. It founds nothing this way.
+ */
+
+import type { NodeId } from '../../generated/vocabulary.ts';
+import { rethrowIfBroken } from '../base/assert.ts';
+import { NotLeaderError } from '../base/errors.ts';
+import { bytesOfText } from '../calls/store-keys.ts';
+import { decode } from '../calls/stored-values.ts';
+import { type GroupRecord, type GroupRecords, hasMajority, type Versions } from './group-records.ts';
+import type { HostTransport } from './host-transport.ts';
+
+export interface RecordExchangeDependencies {
+  readonly id: string;
+  readonly links: HostTransport;
+  readonly records: GroupRecords;
+  /** Brings this host's summary up to date. */
+  readonly summarize: () => void;
+  readonly add: (records: readonly GroupRecord[]) => void;
+  /** Resolves with whether all records so far are on disk. */
+  readonly save: () => Promise<boolean>;
+}
+
+/** Both the request and the response of the call `records`. */
+interface Exchange {
+  readonly from: string;
+  readonly versions: Versions;
+  /** The versions that the receiver is thought to have, and the first records that it then lacks. */
+  readonly after: Versions;
+  readonly records: readonly GroupRecord[];
+}
+
+const RECORDS_PER_CALL = 250;
+
+const encode = (exchange: object) => bytesOfText(JSON.stringify(exchange));
+
+export class RecordExchange {
+  readonly #dependencies: RecordExchangeDependencies;
+
+  constructor(dependencies: RecordExchangeDependencies) {
+    this.#dependencies = dependencies;
+    const { id, links, records, save } = dependencies;
+    links.calls.handle('records', async (bytes) => {
+      if (records.hasMovedToDirectory) throw new NotLeaderError('The directory has the records.');
+      const request = decode<Exchange>(bytes);
+      this.#receive(request);
+      const response = this.#newsAfter(request.versions);
+      return encode({ ...response, votes: [[id, await save()]] });
+    });
+  }
+
+  /** Exchanges the records with the connected hosts. Resolves with those that may know further groups. */
+  async run(): Promise<readonly string[]> {
+    const { id, links, records, summarize } = this.#dependencies;
+    summarize();
+    const responses = await Promise.all(links.connected.map((peer) => this.#exchangeWith(peer)));
+    const heard = [id, ...responses.flat()];
+    const hosts =
+      records.summaries.get(id)?.hosts.filter((host) => !records.removedHosts.includes(host)) ?? [];
+    const silent = hosts.filter((host) => !heard.includes(host));
+    return hasMajority(hosts, heard) ? silent.filter((host) => !records.summaries.has(host)) : silent;
+  }
+
+  /** Resolves with the peer once each of the two has what the other had. */
+  async #exchangeWith(peer: NodeId): Promise<readonly string[]> {
+    const { links, records } = this.#dependencies;
+    const { versions } = records;
+    try {
+      for (let theirs = versions; ; ) {
+        const request = encode(this.#newsAfter(theirs));
+        const response = decode<Exchange>(await links.calls.call(peer, 'records', request));
+        if (records.hasMovedToDirectory) return [];
+        this.#receive(response);
+        theirs = response.versions;
+        if (!isBehind(theirs, versions) && response.records.length < RECORDS_PER_CALL) return [peer];
+      }
+    } catch (cause) {
+      rethrowIfBroken(cause);
+      return [];
+    }
+  }
+
+  #newsAfter(after: Versions): Exchange {
+    const { id, records } = this.#dependencies;
+    const news = records.after(after).slice(0, RECORDS_PER_CALL);
+    return { from: id, versions: records.versions, after, records: news };
+  }
+
+  #receive({ after, records: news }: Exchange): void {
+    const { records, add, summarize } = this.#dependencies;
+    // After a restart, this host may have less than the sender thinks. A gap would never be filled.
+    if (!isBehind(records.versions, after)) add(news);
+    summarize();
+  }
+}
+
+function isBehind(versions: Versions, others: Versions): boolean {
+  const known = new Map(versions);
+  return others.some(([host, version]) => (known.get(host) ?? 0) < version);
+}

@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { GROUPS_HOST } from '../build/built-program.ts';
 import type { WorkerProcess } from '../verification/torture/worker-process.ts';
+import { benchOperations, linesOfOperations } from './group-operations-bench.ts';
 import type { GroupsCalls } from './groups-host.ts';
 import { progress } from './progress.ts';
 import { withMembers } from './with-servers.ts';
@@ -27,6 +28,7 @@ export async function benchGroups(count: number) {
   const alone = await withHosts(1, putsPerSecond);
   progress(`puts into ${BUSY_GROUPS} groups`);
   const busy = await withHosts(BUSY_GROUPS, putsPerSecond);
+  const operations = [await benchOperations(Math.ceil(count / 10)), await benchOperations(count)] as const;
   return await withHosts(count, async (hosts) => {
     progress(`${count} idle groups`);
     await pause(SETTLE_MS);
@@ -42,6 +44,7 @@ export async function benchGroups(count: number) {
     await killed.start();
     return {
       count,
+      operations,
       putsPerSecond: { alone, busyGroups: BUSY_GROUPS, busy },
       idle: {
         cores: Math.max(...idle.map(({ cores }) => cores)),
@@ -53,13 +56,15 @@ export async function benchGroups(count: number) {
   });
 }
 
-export function linesOfGroups({ count, putsPerSecond: puts, idle, killed, restart }: GroupsFigures) {
+export function linesOfGroups(figures: GroupsFigures) {
+  const { count, putsPerSecond: puts, idle, killed, restart, operations } = figures;
   const ratio = (puts.busy / puts.alone).toFixed(2);
   return [
     `throughput in puts/s: ${Math.round(puts.alone)} in one group, ${Math.round(puts.busy)} in ${puts.busyGroups} groups (${ratio}×)`,
     `${count} idle groups: ${idle.cores.toFixed(3)} of a core, ${Math.round(idle.memoryBytes / 2 ** 20)} MiB per process`,
     `a process with ${killed.leaders} leaders is killed: every group has accepted a put after ${killed.takeoverSeconds.toFixed(1)} s`,
     `restart: open after ${restart.opened.toFixed(1)} s, all leaders known after ${restart.settled.toFixed(1)} s`,
+    ...linesOfOperations(...operations),
   ];
 }
 

@@ -3,9 +3,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { RaftError } from '../../runtime/base/errors.ts';
 import type { RaftNode } from '../../runtime/member/raft-node.ts';
+import { backUp } from '../../runtime/node/backup/back-up.ts';
 import { openHost } from '../../runtime/node/open/hosts/open-host.ts';
 import type { StateMachine } from '../../runtime/raft/state-machine.ts';
 import { serve, workerOptions } from '../verification/torture/worker-side.ts';
+import { blockedMs, LoopMonitor } from './loop-monitor.ts';
 import type { MemberOptions } from './with-servers.ts';
 
 const OPENED_AT_A_TIME = 50;
@@ -16,7 +18,17 @@ const { count, ...options } = workerOptions<MemberOptions & { readonly count: nu
 const response = new Uint8Array(1);
 const value = new Uint8Array(256).fill(120);
 
-const machine = (): StateMachine => ({ apply: () => response, query: () => response });
+const ignore = () => undefined;
+
+const machine = (): StateMachine => ({
+  apply: () => response,
+  query: () => response,
+  snapshot() {
+    const chunks = [value];
+    return { next: () => chunks.pop() ?? null, close: ignore };
+  },
+  restore: () => ({ write: ignore, finish: ignore, abandon: ignore }),
+});
 
 const quiescedCount = () => host.groupNames.filter((name) => host.isResting(name)).length;
 const leads = (node: RaftNode) => node.status().leaderId === node.id;
@@ -82,7 +94,21 @@ async function putsPerSecond(forMs: number, callers: number): Promise<number> {
   return (done * 1000) / (performance.now() - beganMs);
 }
 
+/** Its timer would keep an idle host busy, so it starts at the first call. */
+let monitor: LoopMonitor | undefined;
+
+/** The longest turn since the last call, and the sum of the terms, which every election raises. */
+function observe() {
+  monitor ??= new LoopMonitor();
+  const terms = nodes.reduce((sum, node) => sum + node.status().currentTerm, 0);
+  return { longestTurnMs: blockedMs(monitor.takeLongest()), terms };
+}
+
 const calls = {
+  observe,
+  /** Rejects unless the backup is complete, and from one moment. */
+  backUp: async (file: string) => (await backUp(host, file)).items.length,
+  areAllResting: () => quiescedCount() === count,
   /** The seconds from the start of the process until its groups were open, and until they had leaders. */
   startup: () => ({ opened, settled }),
   idle,

@@ -29,7 +29,13 @@ interface Exchange {
   /** The versions that the receiver is thought to have, and the first records that it then lacks. */
   readonly after: Versions;
   readonly records: readonly GroupRecord[];
+  /** In a request: the receiver is to pass the records on, and to bring the votes of the others. */
+  readonly relays?: boolean;
+  readonly votes?: Votes;
 }
+
+/** The hosts that have responded, each with whether it has saved the records. */
+type Votes = readonly (readonly [host: string, isSaved: boolean])[];
 
 const RECORDS_PER_CALL = 250;
 
@@ -37,6 +43,8 @@ const encode = (exchange: object) => bytesOfText(JSON.stringify(exchange));
 
 export class RecordExchange {
   readonly #dependencies: RecordExchangeDependencies;
+  /** The versions that the connected hosts have been sent. */
+  #told = '';
 
   constructor(dependencies: RecordExchangeDependencies) {
     this.#dependencies = dependencies;
@@ -45,25 +53,42 @@ export class RecordExchange {
       if (records.hasMovedToDirectory) throw new NotLeaderError('The directory has the records.');
       const request = decode<Exchange>(bytes);
       this.#receive(request);
-      const response = this.#newsAfter(request.versions);
-      return encode({ ...response, votes: [[id, await save()]] });
+      const votes: Votes = [[id, await save()], ...(request.relays ? await this.#exchangeWithAll() : [])];
+      return encode({ ...this.#newsAfter(request.versions), votes });
     });
+    links.watchConnections(() => {
+      this.#told = '';
+    });
+  }
+
+  /** Call this regularly. It passes on what is new, so that it is known while this host is down. */
+  spread(): void {
+    const { records, summarize } = this.#dependencies;
+    summarize();
+    const versions = `${records.versions}`;
+    if (versions !== this.#told) void this.#exchangeWithAll();
+    this.#told = versions;
   }
 
   /** Exchanges the records with the connected hosts. Resolves with those that may know further groups. */
   async run(): Promise<readonly string[]> {
-    const { id, links, records, summarize } = this.#dependencies;
+    const { id, records, summarize } = this.#dependencies;
     summarize();
-    const responses = await Promise.all(links.connected.map((peer) => this.#exchangeWith(peer)));
-    const heard = [id, ...responses.flat()];
+    const heard = [id, ...(await this.#exchangeWithAll()).map(([host]) => host)];
     const hosts =
       records.summaries.get(id)?.hosts.filter((host) => !records.removedHosts.includes(host)) ?? [];
     const silent = hosts.filter((host) => !heard.includes(host));
     return hasMajority(hosts, heard) ? silent.filter((host) => !records.summaries.has(host)) : silent;
   }
 
-  /** Resolves with the peer once each of the two has what the other had. */
-  async #exchangeWith(peer: NodeId): Promise<readonly string[]> {
+  async #exchangeWithAll(): Promise<Votes> {
+    return (
+      await Promise.all(this.#dependencies.links.connected.map((peer) => this.#exchangeWith(peer)))
+    ).flat();
+  }
+
+  /** Once it has resolved with a vote, each of the two hosts has what the other had. */
+  async #exchangeWith(peer: NodeId): Promise<Votes> {
     const { links, records } = this.#dependencies;
     const { versions } = records;
     try {
@@ -73,7 +98,8 @@ export class RecordExchange {
         if (records.hasMovedToDirectory) return [];
         this.#receive(response);
         theirs = response.versions;
-        if (!isBehind(theirs, versions) && response.records.length < RECORDS_PER_CALL) return [peer];
+        if (!isBehind(theirs, versions) && response.records.length < RECORDS_PER_CALL)
+          return response.votes ?? [];
       }
     } catch (cause) {
       rethrowIfBroken(cause);

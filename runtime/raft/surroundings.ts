@@ -68,8 +68,8 @@ export async function outlastPromises(
   const { mayHaveGrantedLease } = bootServerState({ ...settings, ...image });
   const delayMs = record.delayMs(leaseLimits, mayHaveGrantedLease);
   const detail =
-    `${id} starts in ${Math.ceil(delayMs / 1000)} s. Its election timeout or read mode has changed, and it must ` +
-    'first keep what its last run may have promised a leader. This happens once.';
+    `${id} starts in ${Math.ceil(delayMs / 1000)} s. Its last run had a longer election timeout or lease reads, ` +
+    'and it must first keep what that may have promised a leader.';
   if (delayMs >= REPORTED_DELAY_MS) onProblem({ kind: 'startDelayed', peer: null, detail });
   for (const endMs = clock.nowMs() + delayMs; clock.nowMs() < endMs; throwIfStopped())
     await new Promise<void>((resolve) => clock.startTimer(STOP_CHECK_MS, resolve));

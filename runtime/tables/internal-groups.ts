@@ -39,7 +39,7 @@ export class InternalGroups {
   readonly names: NameService;
   readonly #host: TableHost;
   /** The hosts that were invited on their present connection. */
-  readonly #invited = new Map<NodeId, { hasDeclined: boolean }>();
+  readonly #invited = new Map<NodeId, { hasDeclined: boolean; readonly hasSharedGroup: boolean }>();
   /** When the directory was first read since the start. From then on, this host knows all its shards. */
   #readAtMs: number | null = null;
   /** Whether another host has said that the directory is founded. */
@@ -47,6 +47,8 @@ export class InternalGroups {
   /** See `Invitation`. */
   #isAgreed = false;
   #hasReportedFailure = false;
+  /** The initial voters for a new replica of the directory, unless they follow from the host's options. */
+  #founders: readonly string[] | undefined;
 
   /** Only registers handlers, because the host is still being constructed. */
   constructor(host: TableHost) {
@@ -84,10 +86,10 @@ export class InternalGroups {
     host.backgroundClock.startTimer(CHECK_INTERVAL_MS, () => this.start());
   }
 
-  #open(name: string, founders?: readonly string[]): void {
+  #open(name: string): void {
     const host = this.#host;
     if (host.nodeOf(name) !== undefined || (name === DIRECTORY && this.#hasReportedFailure)) return;
-    const opening = name === DIRECTORY ? host.openTables(founders) : host.openSharedGroup();
+    const opening = name === DIRECTORY ? host.openTables(this.#founders) : host.openSharedGroup();
     const fail = (cause: RaftError) =>
       name === DIRECTORY ? this.failDirectory(cause) : host.stopWith(cause);
     opening.then(
@@ -102,7 +104,8 @@ export class InternalGroups {
     if (this.#isAgreed) return;
     this.#isAgreed = !this.#host.hasGroup(DIRECTORY) || areSameHosts(this.#host.sharedVoters, peers);
     this.#invited.clear();
-    this.#open(DIRECTORY, peers);
+    this.#founders = peers;
+    this.#open(DIRECTORY);
     this.invite();
   }
 
@@ -110,9 +113,10 @@ export class InternalGroups {
   #join(founders: readonly string[]): void {
     const host = this.#host;
     if (host.hasGroup(DIRECTORY) || host.lacksInternalGroups) return;
-    const isFounder = !host.joinExisting && founders.includes(host.id);
+    const isFounder = founders.includes(host.id);
     if (!isFounder) host.admission?.becomeJoiner();
-    this.#open(DIRECTORY, isFounder ? founders : []);
+    this.#founders = isFounder ? founders : [];
+    this.#open(DIRECTORY);
   }
 
   #readDirectory(): void {
@@ -138,8 +142,9 @@ export class InternalGroups {
       isAgreed: this.#isAgreed,
     };
     for (const peer of lastLogIndex > 0 ? membersOf(configuration) : peers) {
-      if (peer === host.id || this.#invited.has(peer) || !host.links.isReachable(peer)) continue;
-      const invited = { hasDeclined: false };
+      const isInvited = this.#invited.get(peer)?.hasSharedGroup === invitation.hasSharedGroup;
+      if (peer === host.id || isInvited || !host.links.isReachable(peer)) continue;
+      const invited = { hasDeclined: false, hasSharedGroup: invitation.hasSharedGroup };
       this.#invited.set(peer, invited);
       host.links.calls
         .call(peer, 'invite', bytesOfText(JSON.stringify(invitation)))

@@ -99,10 +99,12 @@ export class NameService implements NameStore {
   /** Returns what the caller is waiting for. */
   #tryToFound(mayFound: boolean): string {
     const { id, admission, joinExisting, peers, knownHosts, knownGroups } = this.#host;
+    const upgrade = admission?.awaitedUpgrade() ?? null;
+    if (upgrade !== null) return upgrade;
     const groups = mayFound ? knownGroups.records.groups.filter(({ hosts }) => hosts.includes(id)) : [];
     // The members of a closed group are no neighbours yet.
     const neighbours = new Set([...knownHosts, ...groups.flatMap(({ voters }) => voters)]);
-    const obstacle = admission?.awaitedUpgrade() ?? admission?.reasonNotToFound([...neighbours]) ?? null;
+    const obstacle = admission?.reasonNotToFound([...neighbours]) ?? null;
     if (obstacle !== null) return obstacle;
     if (mayFound && (admission !== undefined || !joinExisting)) this.#opener.found();
     return `The directory has no leader yet. Start ${Object.keys(peers).join(', ')}, and check their disk space.`;

@@ -4,13 +4,14 @@ import type { RaftHost } from '../../groups/raft-host.ts';
 import type { RaftNode } from '../../member/raft-node.ts';
 import { isTransient } from './retries.ts';
 
-const GROUPS_AT_A_TIME = 32;
+export const GROUPS_AT_A_TIME = 32;
 
 /** Resolves with the errors of the groups that have failed twice, or for a reason that does not pass. */
 export async function visitGroups(
   host: RaftHost,
   groups: ReadonlyMap<string, RaftNode>,
   visit: (node: RaftNode, name: string) => Promise<unknown>,
+  atATime = GROUPS_AT_A_TIME,
 ): Promise<readonly unknown[]> {
   const failures: unknown[] = [];
   const visitOne = async ([name, node]: readonly [string, RaftNode]) => {
@@ -30,7 +31,7 @@ export async function visitGroups(
       else await visitOne(group);
     }
   };
-  await Promise.all(Array.from({ length: GROUPS_AT_A_TIME }, work));
+  await Promise.all(Array.from({ length: Math.min(atATime, groups.size) }, work));
   await Promise.all(leaderless);
   return failures;
 }

@@ -11,14 +11,16 @@ const UPGRADE =
   'that are gone out of peers and out of your groups. If machineVersionDelayMs is set, wait for it, or lower it.';
 
 const texts: Record<FoundingBar['reason'], (hosts: string) => string> = {
-  exists: (hosts) => `This host cannot reach the directory. Start ${hosts || 'its peers'}, and check peers.`,
+  exists: (hosts) =>
+    `This host cannot reach the directory. Start ${hosts || 'its peers'}, and check peers. If most of its hosts are ` +
+    'gone for good, back up the groups with allowMissing, and restore them on the present hosts.',
   isJoiner: () =>
     'This host has joinExisting, and no host that it reaches has a directory. Start the founders.',
   unmet: (hosts) =>
     `There is no directory yet, and ${hosts} must be running to found it. If that host is gone for good, take ` +
     'it out of peers and out of your groups.',
   otherPeers: (hosts) =>
-    `There is no directory yet, and the peers of ${hosts} do not say who founds it. List all hosts in peers on ` +
+    `There is no directory yet, and the peers of ${hosts} do not say who founds it. Start all hosts. List all hosts in peers on ` +
     'every host, and restart them one by one.',
 };
 

@@ -8,8 +8,8 @@ import type { ServerAdmission } from '../raft/surroundings.ts';
 import { cannotOpen, type Opening, reasonNotToFound, reasonNotToJoin } from './founding.ts';
 import { areEqual, hasMajority, isActive, mayBeEqual } from './group-records.ts';
 import type { HostStorage } from './host-storage.ts';
-import type { KnownGroups } from './known-groups.ts';
-import { ASKING_MS, type GroupsHost, type LocalGroups } from './local-groups.ts';
+import { ASKING_MS, type KnownGroups, RETRY_MS } from './known-groups.ts';
+import type { GroupsHost, LocalGroups } from './local-groups.ts';
 import type { Proposal } from './name-sync.ts';
 
 interface Host extends GroupsHost {
@@ -34,8 +34,6 @@ type Verdict =
 
 /** How long a host waits for the founders of a group that it is to join. They may be starting too. */
 const JOINING_MS = 5000;
-/** The pause between two attempts while the directory is unavailable. */
-const RETRY_MS = 100;
 
 const MISFIT: Verdict = { kind: 'misfit', reason: 'it has other founders. Open it again.' };
 
@@ -83,7 +81,7 @@ export class Claims {
       this.drop(name);
       if (!stored?.some(isRestoredMarker)) await this.#local.discard(name);
       // The program may now exit, and the others would take its claim for a group.
-      if (this.#known.records.own(name).length > 0) await this.#local.tell();
+      if (this.#known.records.own(name).length > 0) await this.#known.tell();
       throw cause;
     }
   }

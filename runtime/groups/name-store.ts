@@ -29,7 +29,7 @@ export interface NameEntry {
 export type NameCall =
   /** Returns a page of the keys after `after` that were written later than the revision `since`. */
   | { readonly kind: 'list'; readonly since: number; readonly after: string; readonly mayBeStale: boolean }
-  /** Writes the entries that have a value, if all keys are at these revisions. Returns them as they are then. */
+  /** Writes the entries that have a value, if all keys are at these revisions. Returns the present ones. */
   | { readonly kind: 'swap'; readonly entries: readonly NameEntry[] };
 
 export interface NameResult {

@@ -112,8 +112,13 @@ export class Quiescer {
    * Call when a connection is established or lost. Quiesced followers expect no heartbeats, so a lost
    * connection is their only sign that the leader has crashed.
    */
-  wakeAll(): void {
-    for (const { clock } of this.#groups.values()) clock.wake();
+  wakeFor(peer: NodeId): void {
+    const isNew = this.#links.isReachable(peer);
+    for (const { node, clock } of this.#groups.values()) {
+      const { id, leaderId = null } = (isNew && clock.isQuiesced && node.unusedState) || {};
+      // A follower that woke alone would get no heartbeats, and so not be ready for a while.
+      if (leaderId === null || leaderId === id || leaderId === peer) clock.wake();
+    }
   }
 
   stop(): void {

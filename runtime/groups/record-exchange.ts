@@ -1,6 +1,6 @@
 /**
  * @compat 0.6.0 Its hosts pass their records to each other, and found a group once a majority has saved the
- * claim. Until the directory takes over, this host saves theirs, and tells its own. It founds nothing this way.
+ * claim. Until the directory takes over, this host saves theirs and tells its own, but founds nothing.
  */
 
 import type { NodeId } from '../../generated/vocabulary.ts';
@@ -71,14 +71,15 @@ export class RecordExchange {
   }
 
   /** Exchanges the records with the connected hosts. Resolves with those that may know further groups. */
-  async run(): Promise<readonly string[]> {
+  async run(gone?: string): Promise<readonly string[]> {
     const { id, records, summarize } = this.#dependencies;
     summarize();
     const heard = [id, ...(await this.#exchangeWithAll()).map(([host]) => host)];
     const hosts =
       records.summaries.get(id)?.hosts.filter((host) => !records.removedHosts.includes(host)) ?? [];
     const silent = hosts.filter((host) => !heard.includes(host));
-    return hasMajority(hosts, heard) ? silent.filter((host) => !records.summaries.has(host)) : silent;
+    const isStranger = (host: string) => host !== gone && !records.summaries.has(host);
+    return hasMajority(hosts, heard) ? silent.filter(isStranger) : silent;
   }
 
   async #exchangeWithAll(): Promise<Votes> {

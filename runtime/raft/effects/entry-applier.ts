@@ -74,6 +74,8 @@ export class EntryApplier {
   #results: MachineResult[] = [];
   /** The last entry that was applied here, or 0. Only grows, and skips the entries of a snapshot. */
   #lastIndex = NO_INDEX;
+  /** Set while `pin` holds the entries back. */
+  #onPinned: (() => void) | null = null;
   readonly #next = () => {
     this.#isScheduled = false;
     this.#budget.begin();
@@ -103,6 +105,19 @@ export class EntryApplier {
     if (!this.#isApplying) this.#abandonWork();
   }
 
+  /**
+   * Begins no further entry until the returned function is called. `onWaiting` is called when one is due.
+   * Returns null if it is pinned already.
+   */
+  pin(onWaiting: () => void): (() => void) | null {
+    if (this.#onPinned !== null) return null;
+    this.#onPinned = onWaiting;
+    return () => {
+      this.#onPinned = null;
+      this.advance();
+    };
+  }
+
   /** Call this at the start of each event loop turn. */
   beginTurn(): void {
     this.#budget.begin();
@@ -112,6 +127,7 @@ export class EntryApplier {
   advance(): void {
     if (this.#isScheduled || this.#isApplying || this.#waiting.length === 0) return;
     if (!this.#workHasBegun && this.#dependencies.isHeld?.() === true) return;
+    if (!this.#workHasBegun && this.#onPinned !== null) return this.#onPinned();
     if (this.#budget.isSpent()) return this.#schedule();
     const thrown = this.#applySlice();
     // After a shortage, the command has not reached the state machine, and is read again after a pause.

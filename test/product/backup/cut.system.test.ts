@@ -1,18 +1,21 @@
 /** If a backup has a write, it has every write that was acknowledged before that one began. */
 
 import { expect, it, vi } from 'vitest';
+import { defined } from '../../../runtime/base/assert.ts';
 import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { MAX_PAUSE_MS } from '../../../runtime/groups/write-pause.ts';
 import { backUp, streamBackup } from '../../../runtime/node/backup/back-up.ts';
 import { saveBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { restoreTable } from '../../../runtime/node/backup/restore-table.ts';
+import { GROUPS_AT_A_TIME } from '../../../runtime/node/backup/visit-groups.ts';
 import { environmentOf } from '../../../runtime/node/data-directory/member-parts.ts';
+import type { StateMachine } from '../../../runtime/raft/state-machine.ts';
 import { openTable } from '../../../runtime/tables/table.ts';
 import { ShardScan } from '../../../runtime/tables/table-scan.ts';
 import { whenPossible } from '../../runtime/groups/opened-hosts.ts';
 import { skipIdleTime } from '../../runtime/node/system/quick-environment.ts';
-import { LibraryCluster, newFile } from './library-cluster.ts';
+import { LibraryCluster, newCounter, newFile } from './library-cluster.ts';
 
 skipIdleTime();
 
@@ -100,4 +103,51 @@ it('a stalled backup releases a shard that keeps changing, and still has its old
   expect(await Promise.all(keys.map(async (key) => (await restored.get(key))?.[0]))).toEqual(
     keys.map(() => 'a'),
   );
+});
+
+it('a backup takes one snapshot per turn, each of the state at the cut, and wakes few groups', async () => {
+  const [host] = await (await LibraryCluster.prepare('a')).hosts();
+  const names = Array.from({ length: 2 * GROUPS_AT_A_TIME }, (_, at) => `tenant ${at}`);
+  const counts: string[] = [];
+  let [inThisTurn, mostInOneTurn, reading, mostReading] = [0, 0, 0, 0];
+  const observedCounter = (): StateMachine => {
+    const counter = newCounter();
+    const snapshot = () => {
+      mostInOneTurn = Math.max(mostInOneTurn, ++inThisTurn);
+      host.clock.defer(() => (inThisTurn = 0));
+      // These commands commit while the other snapshots are still to be taken.
+      if (counts.length === 0) for (const group of groups) void group.propose(Buffer.of(1));
+      counts.push(String(counter.query?.(Buffer.of(1))));
+      return defined(counter.snapshot?.());
+    };
+    return { ...counter, snapshot };
+  };
+  const groups = await Promise.all(
+    names.map((name) => host.openGroup(name, { stateMachine: observedCounter() })),
+  );
+  await Promise.all(groups.map((group) => whenPossible(() => group.read(Buffer.of(1)))));
+  for (const { sharedStore } of groups) {
+    const read = sharedStore.read.bind(sharedStore);
+    vi.spyOn(sharedStore, 'read').mockImplementation((query) => {
+      mostReading = Math.max(mostReading, ++reading);
+      return read(query).finally(() => (reading -= 1));
+    });
+  }
+
+  await backUp(host, newFile());
+
+  expect([mostInOneTurn, mostReading]).toEqual([1, GROUPS_AT_A_TIME]);
+  expect(counts).toEqual(names.map(() => '0'));
+});
+
+it('a backup that finds no moment is written, and fails even with allowMissing', async () => {
+  const [host] = await (await LibraryCluster.prepare('a')).hosts();
+  const group = await host.openGroup('orders');
+  await whenPossible(() => openMap(group, 'paid').set('order', 1));
+  vi.spyOn(group, 'isUnchangedSince').mockReturnValue(false);
+
+  await expect(backUp(host, newFile(), { allowMissing: true })).rejects.toMatchObject({
+    name: 'IncompleteBackupError',
+    message: expect.stringContaining('not from one moment'),
+  });
 });

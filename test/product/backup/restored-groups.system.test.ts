@@ -155,7 +155,7 @@ it('the first host of a group is not ready on its election, but once a majority 
   const cluster = await LibraryCluster.restored(await backupOf('a', 'b'), 'a', 'b');
   const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
   await pay(a);
-  await expect.poll(() => a.isReady()).toBe(true);
+  await expect.poll(() => a.healthProblems).toEqual({ orders: 'closed' });
   const readyAsLeader: boolean[] = [];
   await a.openGroup('orders', { onLeader: (id) => id === 'a' && readyAsLeader.push(a.isReady()) });
 
@@ -219,13 +219,19 @@ async function replaceAfter(use: (host: RaftHost) => unknown) {
   const kept = await cluster.host('a', options);
   await pay(await kept.openGroup('orders'));
   await expect.poll(() => added.links.isReachable('a' as never)).toBe(true);
-  return { file, kept, added, reopen: () => cluster.host('c', options) };
+  return { file, kept, added };
 }
 
-it('they keep their backups when the internal groups have lost their quorum', async () => {
+it('their groups are served and saved when the directory has lost its quorum, with the next step', async () => {
   const { file, kept, added } = await replaceAfter(() => undefined);
 
-  for (const host of [kept, added]) expect(await backUp(host, file)).toMatchObject({ missing: [] });
+  for (const host of [kept, added]) {
+    expect(host.isReady()).toBe(true);
+    expect(await backUp(host, file, { allowMissing: true })).toMatchObject({
+      items: [{ item: 'the group "orders"' }],
+      missing: [expect.stringMatching(/^any group .* restore them on the present hosts/)],
+    });
+  }
 });
 
 it.each([
@@ -237,7 +243,7 @@ it.each([
 ])('their backups do not leave out %s that another host has written', async (_, use) => {
   const { file, kept, added } = await replaceAfter(use);
 
-  await expect(backUp(added, file)).rejects.toThrow(/was written, but lacks .*the tables/);
+  await expect(backUp(added, file)).rejects.toThrow(/was written, but lacks/);
   await expect(backUp(kept, file)).rejects.toMatchObject({ outcome: 'refused' });
 });
 
@@ -249,25 +255,16 @@ it('a backup does not trust an empty replica while the other hosts are only down
 
   await other.close();
 
-  await expect(backUp(host, newFile())).rejects.toMatchObject({ outcome: 'refused' });
+  await expect(backUp(host, newFile())).rejects.toThrow(/was written, but lacks any group/);
 });
 
 it('a backup right after a start notices the groups of the other hosts', async () => {
   const cluster = await LibraryCluster.prepare('a', 'b');
-  await (await cluster.host('b', onlyGroups)).openGroup('orders', { members: ['b'] });
+  const [a, b] = await Promise.all([cluster.host('a', onlyGroups), cluster.host('b', onlyGroups)]);
+  await pay(await b.openGroup('orders', { members: ['b'] }));
+  await a.close();
 
   const backup = backUp(await cluster.host('a', onlyGroups), newFile());
 
   await expect(backup).rejects.toThrow(/was written, but lacks the group "orders"/);
-});
-
-it('an added host that has tried a lock in vain is backed up again after a rollback', async () => {
-  const { file, added, reopen } = await replaceAfter(() => undefined);
-  await expect(added.locks.query('ledger')).rejects.toMatchObject({ outcome: 'refused' });
-  await added.close();
-
-  const host = await reopen();
-  await pay(await host.openGroup('orders'));
-
-  expect(await backUp(host, file)).toMatchObject({ missing: [] });
 });

@@ -81,8 +81,8 @@ it('an initial voter without its disk is rejected even if all servers start at t
   cluster.launch('a', 'new', initialVoters);
   cluster.launch('b', 'new', initialVoters);
 
-  expect(await refused.failedStart()).toMatchObject({ code: 1, signal: null });
-  expect(refused.output).toContain('it has been running before');
+  expect(await refused.ended).toMatchObject({ code: 1, signal: null });
+  expect(refused.output).toContain('Cannot run c with');
 });
 
 it('a single initial voter waits for others, and stops immediately on SIGTERM', async () => {

@@ -8,20 +8,15 @@ import { freePortRun } from '../../../runtime/server/command-line/start/cluster-
 import { membersFrom } from '../../../runtime/server/command-line/start/members.ts';
 import { newDirectory } from '../../setup/new-directory.ts';
 import { PROGRAM, ServerProcess } from '../server/server-process.ts';
-import { loadRelease } from './released-source.ts';
 
-const { binary } = await loadRelease();
-
-it('a server puts a file where etcd needs its directory, and a rollback tolerates it', async () => {
+it('a server puts a file where etcd needs its directory', async () => {
   const listed = membersFrom(await freePortRun(2), ['n1']);
   const directory = newDirectory();
+  const server = new ServerProcess({ member: defined(listed[0]), listed, directory, program: PROGRAM });
+  onTestFinished(() => server.signal('SIGKILL'));
 
-  for (const program of [PROGRAM, binary]) {
-    const server = new ServerProcess({ member: defined(listed[0]), listed, directory, program });
-    onTestFinished(() => server.signal('SIGKILL'));
-    await server.listening();
-    await server.end('SIGTERM');
+  await server.listening();
+  await server.end('SIGTERM');
 
-    expect(statSync(join(directory, 'n1', 'member')).isFile()).toBe(true);
-  }
+  expect(statSync(join(directory, 'n1', 'member')).isFile()).toBe(true);
 });

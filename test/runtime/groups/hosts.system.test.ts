@@ -152,7 +152,7 @@ it('a host removes a group whose directory a crash has kept it from creating', a
   const hosts = await OpenedHosts.stopped();
   await (await hosts.start('h1', hosts.peersOf('h1'))).openGroup('new');
   await hosts.stop('h1');
-  rmSync(join(hosts.dataDirOf('h1'), 'group-1'), { recursive: true });
+  rmSync(join(hosts.dataDirOf('h1'), 'group-2'), { recursive: true });
   const host = await hosts.start('h1', hosts.peersOf('h1'));
 
   await host.removeGroup('new');
@@ -166,13 +166,13 @@ it('a host deletes the directory of a removed group, also after a crash, and no 
   for (const name of ['removed', 'kept']) await host.openGroup(name);
   await host.removeGroup('removed');
   await hosts.stop('h1');
-  const snapshots = ['group-1', 'group-2'].map((name) => join(hosts.dataDirOf('h1'), name, '1.snapshot'));
+  const snapshots = ['group-2', 'group-3'].map((name) => join(hosts.dataDirOf('h1'), name, '1.snapshot'));
   expect(snapshots.map((snapshot) => existsSync(dirname(snapshot)))).toEqual([false, true]);
-  mkdirSync(join(hosts.dataDirOf('h1'), 'group-1'));
+  mkdirSync(join(hosts.dataDirOf('h1'), 'group-2'));
   for (const snapshot of snapshots) writeFileSync(snapshot, 'rows');
 
   await hosts.start('h1', hosts.peersOf('h1'));
 
   expect(snapshots.map((snapshot) => existsSync(snapshot))).toEqual([false, true]);
-  expect(existsSync(join(hosts.dataDirOf('h1'), 'group-1'))).toBe(false);
+  expect(existsSync(join(hosts.dataDirOf('h1'), 'group-2'))).toBe(false);
 });

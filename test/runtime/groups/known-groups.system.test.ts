@@ -64,9 +64,7 @@ it('added hosts that have not met the cluster found nothing, and can join the gr
     onFailure: (error: Error) => failures.push(error.message),
   };
   const [copy] = await Promise.all(added.map((host) => host.openGroup('orders', options)));
-  await expect(openMap(copy as RaftNode, 'orders').get('1')).rejects.toThrow(
-    /founded by all|a must be running/,
-  );
+  await expect(openMap(copy as RaftNode, 'orders').get('1')).rejects.toThrow('Not connected: a.');
 
   const real = await (await cluster.host('a', onlyGroups)).openGroup('orders');
 
@@ -211,7 +209,7 @@ it('a replica that is left over after a deletion does not open, and says what to
 
   for (const host of [a, b]) await host.removeGroup('orders');
 
-  await expect.poll(() => c.knownGroups.groupsNamed('orders')[0]?.hosts).toEqual(['c']);
+  await c.knownGroups.read();
   await expect(c.openGroup('orders')).rejects.toThrow(/it has no majority. Call removeGroup on c/);
 });
 
@@ -248,23 +246,20 @@ it('a backup that began without a majority takes no older group for a new one', 
   expect(missing).toEqual([{ group: 'audit', hosts: ['a', 'b'] }]);
 });
 
-it('a group that begins during a backup does not fail it', async () => {
+it('a group that begins during a backup is in it', async () => {
   const { a, b, c } = await threeHosts();
   const openEverywhere = (name: string) => Promise.all([a, b, c].map((host) => host.openGroup(name)));
   await write((await openEverywhere('orders'))[0] as RaftNode);
   const readNames = a.knownGroups.read.bind(a.knownGroups);
   let count = 0;
   vi.spyOn(a.knownGroups, 'read').mockImplementation(async () => {
-    if (++count > 2 && count < 6) {
-      const name = `room-${count}`;
-      await Promise.all([b, c].map(async (host) => write(await host.openGroup(name))));
-    }
+    if (++count === 3) await write((await openEverywhere('room'))[0] as RaftNode);
     return await readNames();
   });
 
-  const { missing } = await backUp(a, newFile());
+  const { items, missing } = await backUp(a, newFile());
 
-  expect(missing).toEqual([]);
+  expect([items.map(({ item }) => item), missing]).toEqual([['the group "orders"', 'the group "room"'], []]);
 });
 
 it.each([

@@ -19,13 +19,15 @@ describe('the health of a host', () => {
     const host = await OpenedHosts.alone();
     await host.openGroup('alone');
     const urls = [await serveHealth(() => hostHealth(host))];
-    await eventually('the rest', () => host.isResting('alone'));
+    await eventually('the rest', () => host.isResting('alone') && host.isResting('raftchart/tables'));
 
     const [sample] = await new HostPoller(urls).poll();
 
     expect(host.isResting('alone')).toBe(true);
-    expect(sample?.groups?.details?.rows).toMatchObject([{ hosts: ['h1'], names: ['alone'] }]);
-    expect(sample?.members[0]).toMatchObject({ name: 'h1', leads: { led: 1, of: 1 } });
+    expect(sample?.groups?.details?.rows).toMatchObject([
+      { hosts: ['h1'], names: expect.arrayContaining(['alone']) },
+    ]);
+    expect(sample?.members[0]).toMatchObject({ name: 'h1', leads: { led: 2, of: 2 } });
     expect(sample?.resources).toMatchObject([{ kind: 'disk', member: 'h1' }]);
   });
 

@@ -1,6 +1,6 @@
 /**
- * Asks the peers of an initial voter with an empty disk whether their cluster exists. Admission decides whether
- * the server may take part; this only lets a start that is bound to fail end before it writes anything.
+ * Asks the peers of an initial voter with an empty disk whether their cluster exists. Admission decides
+ * whether the server may take part; this only ends a start that is bound to fail before it writes anything.
  */
 
 import type { Logger } from 'pino';

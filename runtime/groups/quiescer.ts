@@ -39,6 +39,7 @@ interface QuiesceRequest extends RestPoint {
 /** The hosts that quiesced a group together with the local server, and so expect no messages from it. */
 interface QuiescedPeers {
   readonly name: string;
+  readonly clock: GroupClock;
   readonly hosts: Set<NodeId>;
 }
 
@@ -50,7 +51,8 @@ const NO = Uint8Array.of(0);
  * still up, so they see no lost connection, and would not replace it as their leader. If it has woken alone
  * and lost its leader, it may be a learner, which sends no vote request that would wake them.
  */
-const isLeftAlone = (node: RaftNode) => node.isStopped || node.status().leaderId === null;
+const isLeftAlone = (node: RaftNode, clock: GroupClock) =>
+  node.isStopped || (!clock.isQuiesced && node.status().leaderId === null);
 
 export class Quiescer {
   readonly #groups: ReadonlyMap<string, OpenGroup>;
@@ -129,7 +131,7 @@ export class Quiescer {
     this.#timer = this.#clock.startTimer(IDLE_CHECK_INTERVAL_MS, () => {
       for (const [name, group] of this.#groups) if (!group.clock.isQuiesced) this.#checkIdle(name, group);
       for (const [node, peers] of this.#quiescedPeers)
-        if (isLeftAlone(node) && this.#quiescedPeers.delete(node)) this.#toWake.add(peers);
+        if (isLeftAlone(node, peers.clock) && this.#quiescedPeers.delete(node)) this.#toWake.add(peers);
       for (const peers of this.#toWake) this.#wake(peers);
       this.#scheduleCheck();
     });
@@ -157,7 +159,7 @@ export class Quiescer {
     connected: readonly NodeId[],
   ): void {
     clock.quiesce();
-    this.#quiescedPeers.set(node, { name, hosts: new Set(state.followers.keys()) });
+    this.#quiescedPeers.set(node, { name, clock, hosts: new Set(state.followers.keys()) });
     const request: QuiesceRequest = {
       name,
       leaderId: state.id,
@@ -179,7 +181,7 @@ export class Quiescer {
     const state = group?.node.unusedState ?? null;
     if (group === undefined || state === null || !followerMayRest(state, request)) return NO;
     group.clock.quiesce();
-    this.#quiescedPeers.set(group.node, { name, hosts: new Set([leaderId]) });
+    this.#quiescedPeers.set(group.node, { name, clock: group.clock, hosts: new Set([leaderId]) });
     return YES;
   }
 

@@ -103,6 +103,14 @@ export class Claims {
     };
   }
 
+  /** Whether the group cannot begin until the directory is available, or has the records of all hosts. */
+  awaitsDirectory(name: string): boolean {
+    const claim = this.#claims.get(name);
+    return (
+      claim !== undefined && (claim.verdict?.kind ?? 'waiting') === 'waiting' && this.#obstacle() !== null
+    );
+  }
+
   /** Call this when the replica stops. */
   drop(name: string): void {
     this.#claims.delete(name);

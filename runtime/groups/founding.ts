@@ -83,7 +83,8 @@ export function reasonNotToFound(
   if (!hasMajorityWithout(founders, deleters))
     return `it was deleted on ${deleters.join(', ')}, which cannot use the name again. Choose another name.`;
   const stranger = founders.find((each) => !listed.includes(each));
-  if (stranger !== undefined) return `its member ${stranger} is in the peers of no host. Correct members.`;
+  if (stranger !== undefined)
+    return `its member ${stranger} is not in peers, and has not joined. Correct members, or list it.`;
   const rival = groups.find((group) => exists(group) && !mayBeEqual(group.founders, founders));
   if (rival === undefined) return null;
   return (

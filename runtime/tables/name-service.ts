@@ -98,11 +98,8 @@ export class NameService implements NameStore {
 
   /** Returns what the caller is waiting for. */
   #tryToFound(mayFound: boolean): string {
-    const { id, admission, joinExisting, peers, knownHosts, knownGroups } = this.#host;
-    const upgrade = admission?.awaitedUpgrade() ?? null;
-    const silent = knownHosts.filter((host) => host !== id && !this.#host.links.isReachable(host as NodeId));
-    if (upgrade !== null)
-      return silent.length > 0 ? `${upgrade} Not connected: ${silent.join(', ')}.` : upgrade;
+    const { id, admission, joinExisting, peers, knownHosts, knownGroups, awaitedUpgrade } = this.#host;
+    if (awaitedUpgrade !== null) return awaitedUpgrade;
     const groups = mayFound ? knownGroups.records.groups.filter(({ hosts }) => hosts.includes(id)) : [];
     // The members of a closed group are no neighbours yet.
     const neighbours = new Set([...knownHosts, ...groups.flatMap(({ voters }) => voters)]);

@@ -72,7 +72,8 @@ async function hostsListing(lists: Readonly<Record<string, string>>) {
   };
   const ownerOf = (id: string, name: string) =>
     open(id, name).then((notes) => whenPossible(() => notes.get('owner')));
-  return { start, stop, open, create, ownerOf, problems };
+  const isReady = (id: string) => running.get(id)?.host.isReady();
+  return { start, stop, isReady, open, create, ownerOf, problems };
 }
 
 it('hosts with unequal peers found one directory, and keep two groups that have one name', async () => {
@@ -105,18 +106,20 @@ it('the last old host can create a group, and a delay holds new ones back until 
   const hosts = await hostsListing({ a: 'abc', b: 'abc', c: 'abc' });
   const delayed = { machineVersionDelayMs: 3_600_000 };
   await Promise.all([...'abc'].map((id) => hosts.start(id, earlier)));
-  await hosts.create('a', 'first');
+  await hosts.create('b', 'first');
   for (const id of 'ab') await hosts.start(id, next, delayed);
+  await hosts.open('b', 'first');
 
   await hosts.create('c', 'second');
   await hosts.start('c', next, delayed);
   const waiting = await hosts.open('b', 'third');
 
+  await whenPossible(async () => expect(hosts.isReady('b')).toBe(true));
   await expect(waiting.get('owner')).rejects.toThrow(/cluster version 8.*machineVersionDelayMs/);
   for (const id of 'cba') await hosts.start(id, earlier);
   await hosts.create('b', 'third');
   await expect(hosts.open('b', 'second')).rejects.toThrow('it exists on c');
-  expect(await hosts.ownerOf('a', 'first')).toBe('a');
+  expect(await hosts.ownerOf('b', 'first')).toBe('b');
 });
 
 it('a backup of hosts that 0.5.0 has written says that it is not from one moment', async () => {

@@ -229,7 +229,9 @@ it('a group that only one of its members has opened fails no backup, and leaves 
 it('a member that no host knows is refused', async () => {
   const { a } = await threeHosts();
 
-  await expect(a.openGroup('orders', { members: ['a', 'b', 'cc'] })).rejects.toThrow('its member cc is in');
+  await expect(a.openGroup('orders', { members: ['a', 'b', 'cc'] })).rejects.toThrow(
+    'its member cc is not in peers',
+  );
 });
 
 it('a backup that began without a majority takes no older group for a new one', async () => {

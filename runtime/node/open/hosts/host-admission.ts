@@ -7,8 +7,9 @@ import { WITH_NAMES_IN_DIRECTORY } from '../../cluster/cluster-version.ts';
 import type { DataDirectory } from '../../data-directory/data-directory.ts';
 
 const UPGRADE =
-  `That needs cluster version ${WITH_NAMES_IN_DIRECTORY}. Start all hosts with this release, and take those ` +
-  'that are gone out of peers and out of your groups. If machineVersionDelayMs is set, wait for it, or lower it.';
+  `It needs cluster version ${WITH_NAMES_IN_DIRECTORY}, for which all hosts must run this release. If one is gone for ` +
+  'good, take it out of peers and out of your groups, and call removeHost. If machineVersionDelayMs is set, ' +
+  'wait for it, or lower it.';
 
 const texts: Record<FoundingBar['reason'], (hosts: string) => string> = {
   exists: (hosts) =>

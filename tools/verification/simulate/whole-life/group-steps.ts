@@ -1,5 +1,6 @@
 /** The steps of docs/library/groups.md. Those that change the members also apply to a cluster of nodes. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { RequestedChange } from '../../../../runtime/raft/requests/requested-changes.ts';
 import { checkOn } from './data-check.ts';
@@ -20,7 +21,11 @@ export const createGroup: Step = (cluster) => {
   const { random } = operator;
   if (cluster.groups.length >= MAX_GROUPS || !cluster.hasQuorum) return null;
   return async () => {
-    const hosts = random.sample(running, random.pick([1, 2, 3, 3, running.length]));
+    // Until the directory has the addresses, the members must list each other.
+    const first = random.pick(running);
+    const isAlike = ({ setup }: MemberMachine) => isDeepStrictEqual(setup.peers, first.setup.peers);
+    const candidates = cluster.hasDirectory ? running : running.filter(isAlike);
+    const hosts = random.sample(candidates, random.pick([1, 2, 3, 3, running.length]));
     await foundGroup(cluster, cluster.newName(random.chance(0.3) ? MACHINE_PREFIX : 'g'), hosts);
   };
 };

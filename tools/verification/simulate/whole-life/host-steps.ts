@@ -45,7 +45,7 @@ export const settle: Step = (cluster) => {
   };
 };
 
-const addHost: Step = (cluster) => {
+export const addHost: Step = (cluster) => {
   const { operator } = cluster;
   if (!cluster.hasQuorum || cluster.members.length >= MAX_HOSTS) return null;
   return async () => {

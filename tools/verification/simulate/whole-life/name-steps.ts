@@ -66,30 +66,49 @@ const foundTwice: Step = (cluster) => {
   };
 };
 
-/**
- * Programs disagree about one name. In each round other hosts are down, and some of the rest open
- * the name, after those that have it may have removed it. A write must be in every later read, for as long as
- * the host that has acknowledged it keeps its replica.
- */
-const contendForName: Step = (cluster) => {
+/** The older hosts and the newer ones are down in turn, and each side creates the same name. */
+const createOnEachSide: Step = (cluster) => {
   const { operator, members } = cluster;
   const { random } = operator;
   if (members.length < 3 || cluster.absent.length > 0) return null;
   return async () => {
-    const group = newGroup(cluster.newName('g'), [], false);
-    const holders = new Map<MemberMachine, Trial>();
-    const usual = random.pick([{}, { members: idsOf(random.sample(members, 3)) }]);
-    for (let round = random.between(3, 6); round > 0; round -= 1) {
-      await leaveDown(cluster, random.sample(members, random.below(Math.ceil(members.length / 2))));
-      if (random.chance(0.5))
-        for (const host of cluster.running.filter((each) => holders.delete(each)))
-          await deleteReplica(cluster, host, group);
-      const hosts = random.sample(without(cluster.running, ...holders.keys()), random.pick([1, 1, 2]));
-      const options = random.pick([usual, { members: idsOf(hosts) }]);
-      await openInRound(cluster, group, { hosts, options }, holders);
+    const contest = new Contest(cluster);
+    const mostFounders = Math.floor(operator.plan.founderCount / 2) + 1;
+    const count = random.pick([mostFounders, random.between(1, members.length - 1)]);
+    const older = members.slice(0, Math.min(count, members.length - 1));
+    for (const side of random.sample([older, without(members, ...older).toReversed()])) {
+      await leaveDown(cluster, without(members, ...side));
+      const hosts = side.slice(0, random.pick([1, 1, 2]));
+      await contest.open(hosts, { members: idsOf(hosts) });
     }
-    await leaveDown(cluster, []);
-    for (const host of holders.keys()) await deleteReplica(cluster, host, group);
+    await contest.end();
+  };
+};
+
+/** A name is removed and created again while some hosts are down. Those then run their old program. */
+const recreateWhileAway: Step = (cluster) => {
+  const { operator, members } = cluster;
+  const { random } = operator;
+  if (members.length < 3 || cluster.absent.length > 0) return null;
+  return async () => {
+    const contest = new Contest(cluster);
+    const founders = random.sample(members, 3);
+    const usual = { members: idsOf(founders) };
+    const first = founders.slice(0, random.pick([1, 1, 2]));
+    await contest.open(first, usual);
+    const away = random.sample(without(founders, ...first), random.between(1, 2));
+    await leaveDown(cluster, away);
+    await contest.remove();
+    const successor = random.pick([...first, ...cluster.running]);
+    await contest.open([successor], { members: [successor.id] });
+    // A program opens its groups before its host has heard from the others.
+    await whileCutOff(cluster, random.pick([away, away, []]), async () => {
+      await cluster.start(away);
+      await contest.open(away, usual);
+    });
+    await contest.open(without(founders, successor, ...away), usual);
+    await contest.check(away);
+    await contest.end();
   };
 };
 
@@ -99,22 +118,61 @@ async function leaveDown(cluster: Cluster, hosts: readonly MemberMachine[]): Pro
   await cluster.start(without(cluster.absent, ...hosts));
 }
 
-async function openInRound(
-  cluster: Cluster,
-  group: Group,
-  { hosts, options }: { readonly hosts: readonly MemberMachine[]; readonly options: OpenGroupOptions },
-  holders: Map<MemberMachine, Trial>,
-): Promise<void> {
-  const { operator } = cluster;
-  const due = [...holders.values()].flatMap(({ written }) => written ?? []);
-  operator.note(`open ${group.name} on ${idsOf(hosts)} with ${JSON.stringify(options)}`);
-  const tryOn = async (host: MemberMachine) => {
-    const trial = await tryGroup(cluster, host, group, options);
-    if (trial.read !== undefined && without(due, ...trial.read).length > 0)
-      operator.fail('one group', `A second ${group.name} serves on ${host.id}.`);
-    if (!trial.isRejected) holders.set(host, trial);
-  };
-  await Promise.all(hosts.map(tryOn));
+/** Programs disagree about one name. Every later read has a write, until its host removes the group. */
+class Contest {
+  readonly #cluster: Cluster;
+  readonly #group: Group;
+  readonly #holders = new Map<MemberMachine, Trial>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#group = newGroup(cluster.newName('g'), [], false);
+  }
+
+  async open(hosts: readonly MemberMachine[], options: OpenGroupOptions): Promise<void> {
+    const due = this.#written;
+    this.#cluster.operator.note(
+      `open ${this.#group.name} on ${idsOf(hosts)} with ${JSON.stringify(options)}`,
+    );
+    const tryOn = async (host: MemberMachine) => {
+      const trial = await tryGroup(this.#cluster, host, this.#group, options);
+      this.#judge(host, due, trial.read);
+      if (!trial.isRejected) this.#holders.set(host, trial);
+    };
+    await Promise.all(hosts.map(tryOn));
+  }
+
+  /** Reads from the replicas that are still open, which may have found a leader since. */
+  async check(hosts: readonly MemberMachine[]): Promise<void> {
+    const [due, group] = [this.#written, this.#group];
+    for (const host of hosts) {
+      const node = host.program?.host.nodeOf(group.name);
+      if (node?.isRunning !== true) continue;
+      const read = () => host.call(() => handleOf(node, group).keys());
+      const keys = await this.#cluster.operator.attempt(read, TRIAL_TICKS);
+      this.#judge(host, due, keys instanceof Error ? undefined : keys);
+    }
+  }
+
+  /** Removes the replicas of the running hosts. */
+  async remove(): Promise<void> {
+    for (const host of this.#cluster.running.filter((each) => this.#holders.delete(each)))
+      await deleteReplica(this.#cluster, host, this.#group);
+  }
+
+  async end(): Promise<void> {
+    await leaveDown(this.#cluster, []);
+    await this.remove();
+  }
+
+  get #written(): readonly string[] {
+    return [...this.#holders.values()].flatMap(({ written }) => written ?? []);
+  }
+
+  #judge({ id }: MemberMachine, due: readonly string[], read: readonly string[] | undefined): void {
+    if (read !== undefined && without(due, ...read).length > 0)
+      this.#cluster.operator.fail('one group', `A second ${this.#group.name} serves on ${id}.`);
+  }
 }
 
 /** Opens the group, and reads and writes once. */
@@ -143,4 +201,4 @@ async function cleanUp(cluster: Cluster, group: Group, hosts: readonly MemberMac
     if (!trials[at]?.isRejected) await deleteReplica(cluster, host, group);
 }
 
-export const nameSteps = [openOnOtherHosts, foundTwice, contendForName];
+export const nameSteps = [openOnOtherHosts, foundTwice, createOnEachSide, recreateWhileAway];

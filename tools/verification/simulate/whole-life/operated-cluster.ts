@@ -136,6 +136,7 @@ export class Cluster {
   /** Call this after the first use of the directory, with all hosts running. */
   async noteDirectory(): Promise<void> {
     if (this.hasDirectory) return;
+    await this.operator.sleep(RECOVERY_TICKS);
     await this.awaitCalm();
     this.hasDirectory = true;
     this.isRedundant = this.operator.plan.founderCount >= 3;

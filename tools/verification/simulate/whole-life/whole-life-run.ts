@@ -7,7 +7,7 @@ import { backUpCluster, backupSteps } from './backup-steps.ts';
 import { checkData } from './data-check.ts';
 import { crashSoon, faultSteps, startMembers } from './fault-steps.ts';
 import { createGroup, groupSteps, membershipSteps } from './group-steps.ts';
-import { hostSteps, removeHost, settle } from './host-steps.ts';
+import { addHost, hostSteps, removeHost, settle } from './host-steps.ts';
 import { nameSteps } from './name-steps.ts';
 import { Cluster, type Step } from './operated-cluster.ts';
 import { Operator } from './operator.ts';
@@ -50,6 +50,8 @@ export class WholeLifeRun {
     const cluster = this.#cluster;
     const { random, plan } = this.#operator;
     await cluster.found();
+    // Hosts with different `peers` then have to found the directory.
+    if (plan.program === 'groups' && random.chance(0.7)) await addHost(cluster)?.();
     await checkData(cluster);
     const steps = this.#drawSteps();
     const checkChance = random.pick([0.5, 1]);

@@ -151,3 +151,19 @@ it('a backup that finds no moment is written, and fails even with allowMissing',
     message: expect.stringContaining('not from one moment'),
   });
 });
+
+it('a backup has the maps if their first use falls into it', async () => {
+  const cluster = await LibraryCluster.prepare('a');
+  const host = await cluster.host('a', { machines: undefined, clients: undefined } as never);
+  const group = await host.openGroup('orders');
+  await whenPossible(() => openMap(group, 'paid').set('order', 1));
+  const read = group.sharedStore.read.bind(group.sharedStore);
+  vi.spyOn(group.sharedStore, 'read').mockImplementationOnce(async (query) => {
+    await whenPossible(() => openMap(host, 'prices').set('pear', 3));
+    return await read(query);
+  });
+
+  const { items } = await backUp(host, newFile());
+
+  expect(items.map(({ item }) => item)).toEqual(['maps and machines', 'the group "orders"']);
+});

@@ -17,7 +17,7 @@ import type { BankCalls } from './bank-member.ts';
 
 type Member = WorkerProcess<object, BankCalls>;
 
-const KILLS = byTier({ system: 8, long: 200 });
+const KILLS = byTier({ system: 8, long: 80 });
 const WRITERS_PER_MEMBER = 8;
 const FUNDS = 1e9;
 

@@ -62,7 +62,7 @@ it('a broken lemma that shortening turns into a safety violation ends the search
 it.each([
   {
     name: 'a snapshot replaces the configurations after it',
-    firstSeed: 2,
+    firstSeed: 1,
     edit: [
       'install-snapshot.ts',
       'forgetConfigurationsBefore(state, index);',
@@ -71,7 +71,7 @@ it.each([
   },
   {
     name: 'an entry of an earlier term commits once all voters have it',
-    firstSeed: 1,
+    firstSeed: 2,
     edit: [
       'commitment.ts',
       'index > state.commitIndex && termAt(state, index) === state.currentTerm;',

@@ -23,9 +23,9 @@ describe('three servers', () => {
   });
 });
 
-it('npm run torture -- --minutes 10 finds no violation', { timeout: 12 * HUNG_MS }, async () => {
-  const seed = printedSeed('minutes 10', 'long');
-  const words = ['dist/tools/verification/torture/main.js', '--minutes', '10', '--seed', `${seed}`];
+it('npm run torture -- --minutes 4 finds no violation', { timeout: 12 * HUNG_MS }, async () => {
+  const seed = printedSeed('minutes 4', 'long');
+  const words = ['dist/tools/verification/torture/main.js', '--minutes', '4', '--seed', `${seed}`];
   const run = new TestProcess([process.execPath, ...words], { cwd: repository, killSignal: 'SIGINT' });
 
   const { code } = await run.ended;

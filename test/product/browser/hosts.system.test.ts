@@ -23,12 +23,12 @@ it('the view Health shows the groups of hosts that have no leader, and which hos
   const { page, errors } = await openPage(browser, inspector.url);
 
   await eventually(() => page.locator('.verdict h2').textContent()).toContain(
-    '1 of 2 groups has had no leader',
+    '1 of 3 groups has had no leader',
   );
   await eventually(() => page.locator('[data-member=h2] .now').textContent()).toContain('down');
   expect(await page.locator('.help-parts').textContent()).toContain('Restart h2');
   expect(await page.locator('.groups tr.is-off').textContent()).toBe('●✕ordersno leader');
-  expect(await page.locator('[data-member=h1] .now').textContent()).toContain('leads 1 of 2');
+  expect(await page.locator('[data-member=h1] .now').textContent()).toMatch(/leads [12] of 3/);
   expect(errors).toEqual([]);
   await leavePage(browser);
 });

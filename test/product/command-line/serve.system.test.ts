@@ -122,7 +122,7 @@ describe('a server', () => {
       words.map((word) => word.replace(/^n1=.*/, '$&,n2=http://127.0.0.1:1')),
     );
 
-    const output = await server.until(() => server.stderr.includes('Waiting') && server.stderr);
+    const output = await server.until(() => server.stderr.includes('has not met n2') && server.stderr);
 
     expect(output).toContain('A cluster of 2 servers tolerates no more failures (0)');
   });

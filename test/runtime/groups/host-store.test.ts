@@ -17,7 +17,7 @@ it.each(['host', 'group'])('the keys in the maps of a %s cannot overfill the hea
   const hosts = new VirtualHosts(['h1'], { quota: { bytes: Infinity, indexBytes: 10_000 } });
   const host = hosts.host('h1');
   onTestFinished(() => host.close());
-  const map = openMap(kind === 'host' ? host : await host.openGroup('shop'), 'prices');
+  const map = openMap(kind === 'host' ? host : await hosts.settle(host.openGroup('shop')), 'prices');
 
   await hosts.settle(Promise.all(Array.from({ length: 100 }, (_, at) => map.set(`${at}`, 1))));
 

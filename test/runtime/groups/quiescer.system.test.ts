@@ -123,10 +123,11 @@ describe('the leader of a group', () => {
   });
 
   it('that has woken alone and knows no leader wakes the others, as a learner must', async () => {
-    const { node, calls, pass } = restingLeader(async () => Uint8Array.of(1));
+    const { node, clock, calls, pass } = restingLeader(async () => Uint8Array.of(1));
     await pass(2);
 
-    node.status = () => ({ leaderId: null });
+    clock.wake();
+    Object.assign(node, { unusedState: null, status: () => ({ leaderId: null }) });
     await pass(2);
 
     expect(calls).toEqual(['quiesce n2', 'quiesce n3', 'wake n2', 'wake n3']);

@@ -228,7 +228,7 @@ it('a directory of format version 2 is rejected as outdated, and not changed', a
   const { refusal, files: left } = await recover(old);
 
   expect(refusal).toBeInstanceOf(OutdatedStorageError);
-  expect(refusal).toMatchObject({ found: 2, wanted: 10 });
-  expect(refusal?.message).toMatch(/format version 2, and this binary reads versions 3 to 10/);
+  expect(refusal).toMatchObject({ found: 2, wanted: 11 });
+  expect(refusal?.message).toMatch(/format version 2, and this binary reads versions 3 to 11/);
   expect(left).toEqual(old);
 });

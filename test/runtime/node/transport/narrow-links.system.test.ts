@@ -5,6 +5,7 @@ import { defined } from '../../../../runtime/base/assert.ts';
 import type { Lock } from '../../../../runtime/calls/locks/locks.ts';
 import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
 import { forStore } from '../../../../runtime/calls/store-prefix.ts';
+import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import { defaultCompactionLimits } from '../../../../runtime/raft/raft-node-options.ts';
 import { encodeCommand } from '../../../../runtime/raft/sessions/envelope.ts';
@@ -63,7 +64,8 @@ async function narrowCluster(kind: Kind, near: readonly number[] = []) {
   };
   for (const host of hosts) host.switchOn();
   await pass(5000);
-  const nodes = hosts.flatMap(({ program }) => [...defined(program).openNodes.values()]);
+  const named = hosts.flatMap(({ program }) => [...defined(program).openNodes]);
+  const nodes = named.flatMap(([name, node]) => (name === DIRECTORY ? [] : node));
   await ticksOf(Promise.all(nodes.map((node) => files(node).set('note', ''))));
   const leader = defined(nodes.find((node) => node.status().leaderId === node.id));
   return { hosts, leader, followers: nodes.filter((node) => node !== leader), pass, ticksOf };

@@ -4,6 +4,7 @@ import { defined } from '../../../../runtime/base/assert.ts';
 import { RequestTimeoutError } from '../../../../runtime/base/errors.ts';
 import { openMachine } from '../../../../runtime/calls/machines/open-machine.ts';
 import { openMap } from '../../../../runtime/calls/maps/shared-map.ts';
+import { DIRECTORY } from '../../../../runtime/groups/raft-host.ts';
 import type { MachineStore } from '../../../../runtime/member/machines/machine-store.ts';
 import { defaultRequestLimits, MAX_TIMEOUTS } from '../../../../runtime/raft/requests/request-limits.ts';
 import { isLeader } from '../../../../spec/properties/cluster-view.ts';
@@ -166,7 +167,7 @@ export class SlowRun {
 
   async #read(program: HostProgram, random: SeededRandom): Promise<void> {
     const { world, groups } = this.#dependencies;
-    const [name, node] = random.pick([...program.openNodes]);
+    const [name, node] = random.pick(usedNodes(program));
     const leader = leaderOf(defined(groups.byName.get(name)));
     if (leader === undefined) return;
     const isAtFollower = leader.id !== node.id;
@@ -269,7 +270,8 @@ export class SlowRun {
   }
 }
 
-const nodeOf = ({ openNodes }: HostProgram, random: SeededRandom) => random.pick([...openNodes.values()]);
+const usedNodes = ({ openNodes }: HostProgram) => [...openNodes].filter(([name]) => name !== DIRECTORY);
+const nodeOf = (program: HostProgram, random: SeededRandom) => random.pick(usedNodes(program))[1];
 const leaderOf = ({ replicas }: WatchedGroup) => replicas.find(isLeader);
 const receivesSnapshot = ({ replicas }: WatchedGroup, member: string) =>
   replicas.some(({ id, state }) => id === member && state.incomingSnapshot !== null);

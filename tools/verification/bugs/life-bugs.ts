@@ -61,7 +61,7 @@ export const lifeBugs: readonly KnownBug[] = [
         from: 'if (lastCopies.length === 0) return;',
         to: 'if (lastCopies.length >= 0) return;',
       },
-      { path: PRUNING, from: '(isComplete(outline) ? outlines.filter(isComplete) : outlines)', to: 'later' },
+      { path: PRUNING, from: '(isComplete(outline) ? completeCount++ : laterCount)', to: 'laterCount' },
     ],
   },
 ];

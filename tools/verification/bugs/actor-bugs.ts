@@ -9,7 +9,7 @@ export const actorBugs: readonly KnownBug[] = [
     id: 'tasks-have-no-version',
     name: 'a worker runs the tasks that a higher version of its chart has written',
     why: 'It takes cents for euros.',
-    simulation: { mode: 'actors', check: 'money', firstSeed: 7 },
+    simulation: { mode: 'actors', check: 'money', firstSeed: 10 },
     path: 'runtime/actors/task-queue.ts',
     from: '(task.version ?? 1) <= version',
     to: 'true',

@@ -53,7 +53,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'hosts-not-invited',
     name: 'a host opens the internal groups only if its own program uses them',
     why: 'A rolling deploy that begins to use a lock or a table waits for ever at its first host.',
-    simulation: { mode: 'tables', check: 'life', firstSeed: 18 },
+    simulation: { mode: 'tables', check: 'life', firstSeed: 1 },
     path: 'runtime/tables/internal-groups.ts',
     from: '!fits ||',
     to: 'true ||',

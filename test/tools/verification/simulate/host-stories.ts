@@ -112,8 +112,8 @@ export const stories: readonly Story[] = [
   {
     promise: 'a group rests although an answer takes longer than a heartbeat interval',
     bug: 'last-answer-ends-rest',
-    // The hosts connect, confirm the group's name and elect a leader, each in several slow round trips.
-    planOf: (seed) => ({ ...atRest('crash')(seed), usualDelayTicks: 30, workTicks: 1600 }),
+    // The hosts first found the directory, in several slow round trips.
+    planOf: (seed) => ({ ...atRest('crash')(seed), usualDelayTicks: 30, ticks: 2000, workTicks: 1600 }),
   },
   {
     promise: 'a job keeps its lock in a group that is not used otherwise',
@@ -324,7 +324,12 @@ export const stories: readonly Story[] = [
   {
     promise: 'a rolling deploy can begin to use a lock or a table',
     bug: 'hosts-not-invited',
-    planOf: drawnWithOperator,
+    // With a group of the application, the hosts would have a directory already.
+    planOf: (seed) => ({
+      ...life(seed, [{ kind: 'deploy', release: { usesTable: true, usesShared: true } }]),
+      hosts: members,
+      release: { usesTable: false, usesShared: false },
+    }),
   },
   {
     promise: 'a host joins although the entry that adds it is lost',

@@ -27,7 +27,7 @@ export const lifeBugs: readonly KnownBug[] = [
     id: 'backup-knows-only-own-groups',
     name: 'a backup does not look at the records of other hosts',
     why: 'It omits their groups without a word.',
-    simulation: { mode: 'life', check: 'backup', firstSeed: 2 },
+    simulation: { mode: 'life', check: 'backup', firstSeed: 8 },
     path: 'runtime/node/backup/host-data.ts',
     from: '(mayHaveBegun(group) ? group.name : [])',
     to: '(knownGroups.records.own(group.name).length > 0 ? group.name : [])',
@@ -36,7 +36,7 @@ export const lifeBugs: readonly KnownBug[] = [
     id: 'backup-reads-each-in-turn',
     name: 'a backup takes each shard and group as it is when its turn comes',
     why: 'It loses a row that moves between two of them.',
-    simulation: { mode: 'life', check: 'cut', firstSeed: 2 },
+    simulation: { mode: 'life', check: 'cut', firstSeed: 4 },
     changes: [
       {
         path: 'runtime/node/backup/held-shards.ts',
@@ -54,7 +54,7 @@ export const lifeBugs: readonly KnownBug[] = [
     id: 'kept-files-go-by-count',
     name: 'the oldest kept file is deleted whatever it has',
     why: 'It may be the last copy of a group whose hosts are down.',
-    simulation: { mode: 'life', check: 'last copy', firstSeed: 2 },
+    simulation: { mode: 'life', check: 'last copy', firstSeed: 29 },
     changes: [
       {
         path: PRUNING,

@@ -39,6 +39,8 @@ import { WatchedGroups } from './watched-groups.ts';
 import { Workload } from './workload.ts';
 
 const LEADER_TICKS = 40 * defaultTimers.electionTimeoutMs;
+/** A silent connection is given up after this time. */
+const LATE_TICKS = 6000;
 /**
  * How long to wait for groups to quiesce. An idle group does so after two of its host's periodic idle checks,
  * or a few more if a member was lagging.
@@ -98,6 +100,8 @@ class HostsRun {
   readonly #world: World<HostsPlan>;
   readonly #hosts: SimulatedHost[] = [];
   readonly #groups: WatchedGroups;
+  /** When the partition of a quiesced leader has ended. */
+  #partitionedTick = Number.NEGATIVE_INFINITY;
   readonly #faults: HostFaults;
   readonly #recovery: Recovery;
   readonly #operator: Operator;
@@ -251,6 +255,7 @@ class HostsRun {
     await this.#advance(4 * POLL_TICKS);
     const broken = faultAtRest.kind === 'closedGroups' ? null : host;
     await this.#await('L1', LEADER_TICKS, () => this.#recovery.missingLeader(broken));
+    if (faultAtRest.kind === 'partition') this.#partitionedTick = this.#world.timeline.tick;
   }
 
   /** Without faults, calls must succeed, and a lock must be held for as long as its job runs. */
@@ -275,7 +280,12 @@ class HostsRun {
     const [program] = this.#programs;
     if (program?.release.usesShared !== true) return;
     if (this.#actors !== null) await this.#finish(this.#actors.finish(program), 'An actor does not finish.');
-    const problems = await this.#finish(this.#promises.checkStatus(this.#client), 'There is no status.');
+    const ask = () => this.#finish(this.#promises.checkStatus(this.#client), 'There is no status.');
+    let problems = await ask();
+    // What a partition has held up arrives only with the next retransmission, or on a new connection.
+    const lateTicks = this.#partitionedTick + LATE_TICKS - this.#world.timeline.tick;
+    if (problems?.length !== this.#lostCount && lateTicks > 0)
+      problems = await this.#advance(lateTicks).then(ask);
     if (problems?.length !== this.#lostCount)
       this.#world.fail('status', null, `With ${this.#lostCount} lost hosts: ${JSON.stringify(problems)}`);
   }

@@ -38,17 +38,25 @@ function listsNumbered(number: number): Lists {
   return Object.fromEntries(IDS.map(listOf));
 }
 
-test('two lists that may found a directory are equal, or have no host in common', () => {
-  const overlaps = Array.from({ length: 8 ** IDS.length }, (_, number) => listsNumbered(number)).filter(
-    (lists) => {
+/** One test for each list of the first two hosts, which keeps each below the limit on loops. */
+const SHARES = 64;
+
+test.each(Array.from({ length: SHARES }, (_, share) => share))(
+  'two lists that may found a directory are equal, or have no host in common (share %i)',
+  (share) => {
+    const all = Array.from({ length: 8 ** IDS.length / SHARES }, (_, at) =>
+      listsNumbered(at * SHARES + share),
+    );
+
+    const overlaps = all.filter((lists) => {
       const founders = new Set(IDS.filter((id) => barOf(id, lists) === null).map((id) => lists[id]));
       const hosts = [...[...founders].join('')];
       return new Set(hosts).size < hosts.length;
-    },
-  );
+    });
 
-  expect(overlaps).toEqual([]);
-});
+    expect(overlaps).toEqual([]);
+  },
+);
 
 test('a host founds no directory beside a neighbour whose peers do not lead to it', () => {
   const lists = { a: 'ab', b: 'ab', c: 'c' };

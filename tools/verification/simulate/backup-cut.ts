@@ -1,8 +1,18 @@
 /** Checks that a backup is a consistent cut: with a write, it has all that were acknowledged earlier. */
 
+import { NodeSnapshotSink } from '../../../runtime/member/node-snapshot.ts';
 import { readBackup } from '../../../runtime/node/backup/backup-contents.ts';
 import { BackupReader } from '../../../runtime/node/backup/backup-file.ts';
 import { labelOf } from '../../../runtime/node/backup/backup-headers.ts';
+import { zlibChecksum } from '../../../runtime/node/base/zlib-checksum.ts';
+import { SessionMachine } from '../../../runtime/raft/sessions/session-machine.ts';
+import type { StateMachine } from '../../../runtime/raft/state-machine.ts';
+import { range } from '../../../runtime/store/build-requests.ts';
+import type { ByteString } from '../../../runtime/store/byte-string.ts';
+import { KeyValueMachine } from '../../../runtime/store/key-value-machine.ts';
+import { encodeRequest } from '../../../runtime/store/request-encoding.ts';
+import { decodeResult } from '../../../runtime/store/result-encoding.ts';
+import type { RangeResult } from '../../../runtime/store/results.ts';
 
 interface Write {
   /** Of the map, group or table, as in the `items` of a backup. */
@@ -49,16 +59,13 @@ export class ChainedWrites {
   }
 }
 
-/** Finds the markers in each item of the file. Snapshots store keys verbatim, so it need not parse them. */
+/** Finds the markers in each item of the file. */
 async function readMarkers(bytes: Buffer) {
   const file = readerOfFile(bytes);
   const { groups, tables, warnings } = await readBackup([file], {});
   const markers = new Map<string, ReadonlySet<string>>();
-  for (const item of groups.values()) {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of file.chunksOf(item)) chunks.push(chunk);
-    markers.set(labelOf(item.header), new Set(Buffer.concat(chunks).toString('latin1').match(MARKER)));
-  }
+  for (const item of groups.values())
+    markers.set(labelOf(item.header), new Set((await textOfSnapshot(file.chunksOf(item))).match(MARKER)));
   for (const { header, ranges } of tables) {
     const keys: string[] = [];
     for (const section of ranges.flatMap(({ source }) => source ?? []))
@@ -66,6 +73,26 @@ async function readMarkers(bytes: Buffer) {
     markers.set(labelOf(header), new Set(keys.join().match(MARKER)));
   }
   return { warnings, markers };
+}
+
+/** The keys and values of a group's store, and the snapshot of its state machine, which is plain text. */
+async function textOfSnapshot(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+  const store = new KeyValueMachine({ checksum: zlibChecksum });
+  const own: Uint8Array[] = [];
+  const ignore = () => undefined;
+  const sink = new NodeSnapshotSink({
+    machine: { write: (chunk) => void own.push(chunk), finish: ignore, abandon: ignore },
+    openStore: () => (new SessionMachine(store) as Required<StateMachine>).restore(),
+    onStoreRestored: ignore,
+    checkSupported: ignore,
+    onVersion: ignore,
+  });
+  for await (const chunk of chunks) sink.write(chunk);
+  sink.finish();
+  const all = range({ key: '\0' as ByteString, rangeEnd: '\0' as ByteString });
+  const { kvs } = decodeResult(store.query(encodeRequest(all))) as RangeResult;
+  const pairs = kvs.flatMap(({ key, value }) => [key, Buffer.from(value).toString('latin1')]);
+  return [...pairs, Buffer.concat(own).toString('latin1')].join();
 }
 
 export function readerOfFile(bytes: Buffer): BackupReader {

@@ -19,8 +19,7 @@ export interface PeerQueryPortOptions {
   readonly network: Network;
   readonly listen: PeerAddress;
   readonly clusterId: string;
-  readonly onPeerQuery?: QueryHandler;
-  readonly onTransportQuery?: QueryHandler;
+  readonly onTransportQuery: QueryHandler;
   /** Default: the servers of the cluster use no TLS. */
   readonly tls?: TlsCredentials | null;
 }
@@ -33,11 +32,10 @@ export async function openPeerQueryPort({
   network,
   listen,
   clusterId,
-  onPeerQuery,
   onTransportQuery,
   tls = null,
 }: PeerQueryPortOptions): Promise<() => Promise<void>> {
-  const handlers = { program: onPeerQuery ?? null, transport: onTransportQuery ?? null };
+  const handlers = { program: null, transport: onTransportQuery };
   const sockets = new Set<Socket>();
   const serve = (socket: Socket, early: EarlyRejection | null) => {
     socket.on('error', () => undefined);

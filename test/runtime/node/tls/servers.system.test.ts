@@ -76,7 +76,7 @@ describe('a peer query to a TLS server', () => {
     const options = {
       listen: { host: LOOPBACK, port },
       clusterId: 'test',
-      onPeerQuery: async (query: Uint8Array) => query,
+      onTransportQuery: async (query: Uint8Array) => query,
     };
     const close = await openPeerQueryPort({
       network: systemEnvironment.network,
@@ -90,6 +90,7 @@ describe('a peer query to a TLS server', () => {
         clusterId: 'test',
         timeoutMs: HUNG_MS,
         tls,
+        kind: 'transport',
       });
     } finally {
       await close();

@@ -5,6 +5,7 @@ import { systemEnvironment } from '../../../../runtime/node/system/system-enviro
 import {
   encodeQueryFrame,
   QueryConnection,
+  type QueryKind,
   sendPeerQuery,
 } from '../../../../runtime/node/transport/peer-query.ts';
 import { openPeerQueryPort } from '../../../../runtime/node/transport/peer-query-port.ts';
@@ -19,8 +20,14 @@ const portWith = async (options: Partial<ServerOptions> = {}) =>
   (await serve({ id: n1, ...options })).transport.address;
 
 const bytes = (text: string) => new TextEncoder().encode(text);
-const ask = (address: PeerAddress, clusterId = 'test') =>
-  sendPeerQuery(bytes('who?'), { environment: systemEnvironment, address, clusterId, timeoutMs: HUNG_MS });
+const ask = (address: PeerAddress, clusterId = 'test', kind: QueryKind = 'program') =>
+  sendPeerQuery(bytes('who?'), {
+    environment: systemEnvironment,
+    address,
+    clusterId,
+    timeoutMs: HUNG_MS,
+    kind,
+  });
 const echo = async (query: Uint8Array) => bytes(`${new TextDecoder().decode(query)} you!`);
 
 describe('a peer query', () => {
@@ -114,11 +121,11 @@ describe('a peer query', () => {
       network: systemEnvironment.network,
       listen: address,
       clusterId: 'test',
-      onPeerQuery: echo,
+      onTransportQuery: echo,
     });
 
     expect(await sendBytes(address, bytes('\x02\0\0\0hi'))).toHaveLength(0);
-    expect(await ask(address)).toEqual(bytes('who? you!'));
+    expect(await ask(address, 'test', 'transport')).toEqual(bytes('who? you!'));
 
     await close();
     await expect(ask(address)).rejects.toThrow('ECONNREFUSED');

@@ -21,8 +21,7 @@ export const firstKeys = range({ key: '\0' as ByteString, rangeEnd: '\0' as Byte
 const nothing = new Uint8Array(0);
 
 /** For the response to `firstKeys`. A restore gives the shared group an id, even if nothing uses it. */
-export const hasNoData = (keys: KvResult) =>
-  (keys as RangeResult).kvs.every(({ key }) => key === HISTORY_KEY);
+const hasNoData = (keys: KvResult) => (keys as RangeResult).kvs.every(({ key }) => key === HISTORY_KEY);
 
 /** Asks another host to open the directory. Sent as JSON. */
 interface Invitation {
@@ -179,10 +178,8 @@ export class InternalGroups {
     // The records of tables may not have been replayed yet.
     if (this.#readAtMs === null && this.#storedShards().length > 0) return false;
     const shared = host.nodeOf(SHARED_GROUP);
-    if (shared === undefined) return !host.hasGroup(SHARED_GROUP);
-    return (
-      shared.isRunning && hasNoData(shared.sharedStore.readLocal(firstKeys)) && !shared.hasUnappliedCommands
-    );
+    if (shared?.isRunning !== true) return host.isBlank(SHARED_GROUP);
+    return hasNoData(shared.sharedStore.readLocal(firstKeys)) && !shared.hasUnappliedCommands;
   }
 
   /** Those of the directory and the shared group that this host stores, unless they hold only names. */

@@ -118,6 +118,17 @@ it('a host that has joined a cluster with maps creates groups, and takes no part
   await expect(settled(write(n1, 'orders'))).rejects.toThrow('it exists on n4');
 });
 
+it('an empty shared group that is starting does not count as used, or a backup would miss it', async () => {
+  const { settled, write, founders } = hostsInMemory();
+  const [n1] = await founders();
+  await settled(write(n1, 'first'));
+
+  const starting = n1.openSharedGroup();
+
+  expect(n1.internalGroups.inUse()).toEqual([]);
+  await settled(starting);
+});
+
 it('a host whose replica of the directory stops keeps its groups, and creates more', async () => {
   const { members, settled, write, founders } = hostsInMemory();
   const [n1] = await founders();

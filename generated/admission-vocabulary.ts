@@ -15,4 +15,11 @@ export {
   startState,
   takesMessage,
 } from '../spec/rules/cards.ts';
+export {
+  hasMajority,
+  hasMajorityWithout,
+  mayHaveBegun,
+  stageOfClaim,
+  unrecordedHolders,
+} from '../spec/rules/group-names.ts';
 export { foundingBarOf } from '../spec/rules/host-founders.ts';

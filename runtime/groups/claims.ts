@@ -1,12 +1,13 @@
 /** Opens a replica without data only as the directory allows. See README.md. */
 
+import { stageOfClaim } from '../../generated/admission-vocabulary.ts';
 import type { CampaignBar, NodeId } from '../../generated/vocabulary.ts';
 import { InvalidOptionsError } from '../base/errors.ts';
 import { pause, settledWithin } from '../raft/clock/clock.ts';
 import { isRestoredMarker } from '../raft/restored-marker.ts';
 import type { ServerAdmission } from '../raft/surroundings.ts';
 import { cannotOpen, type Opening, reasonNotToFound, reasonNotToJoin } from './founding.ts';
-import { areEqual, hasMajority, isActive, mayBeEqual } from './group-records.ts';
+import { areEqual, isActive, mayBeEqual } from './group-records.ts';
 import type { HostStorage } from './host-storage.ts';
 import { ASKING_MS, type KnownGroups, RETRY_MS } from './known-groups.ts';
 import type { GroupsHost, LocalGroups } from './local-groups.ts';
@@ -219,8 +220,7 @@ export class Claims {
     if (!mayBeEqual(stored ?? [], owner?.founders ?? founders)) return MISFIT;
     if (owner !== undefined) return { kind: 'founded' };
     if (founders.length === 0 || !this.#known.sync.isComplete) return { kind: 'waiting' };
-    // So the directory knows that a group with fewer replicas has no data.
-    return { kind: hasMajority(founders, [host, ...this.#claimantsOf(opening)]) ? 'founded' : 'claimed' };
+    return { kind: stageOfClaim(founders, host, this.#claimantsOf(opening)) };
   }
 
   #reasonNotToFound(opening: Opening): string | null {

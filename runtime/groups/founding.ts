@@ -1,16 +1,8 @@
 /** Decides, from what is known about a name, how a host without data of that name may open a group. */
 
+import { hasMajority, hasMajorityWithout } from '../../generated/admission-vocabulary.ts';
 import { InvalidOptionsError } from '../base/errors.ts';
-import {
-  areEqual,
-  deletersOf,
-  hasMajority,
-  hasMajorityWithout,
-  isActive,
-  isMemberOf,
-  type KnownGroup,
-  mayBeEqual,
-} from './group-records.ts';
+import { areEqual, deletersOf, isActive, isMemberOf, type KnownGroup, mayBeEqual } from './group-records.ts';
 
 export interface Opening {
   readonly name: string;

@@ -48,6 +48,8 @@ export interface NameResult {
 /** Why the directory has not served a call, and what to do. A `swap` may take effect all the same. */
 export interface Outage {
   readonly problem: string;
+  /** Set by a host that has a replica of the directory. */
+  readonly exists?: true;
 }
 
 export interface NameStore {

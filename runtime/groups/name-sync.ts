@@ -45,6 +45,8 @@ const RECORDS_PER_SWAP = 300;
 export class NameSync {
   /** Why the latest call has failed, and what to do. Null if it has succeeded. */
   outage: string | null = null;
+  /** Whether some host has responded from a replica of the directory, with or without a leader. */
+  hasMetDirectory = false;
   /** What the directory has said last about the hosts. */
   cluster: Pick<NameResult, 'hosts' | 'internalGroups'> = { hosts: [], internalGroups: [] };
   /** Stores what is due. Resolves with false if the directory is unavailable. */
@@ -185,6 +187,7 @@ export class NameSync {
   async #call(call: NameCall, mayFound: boolean): Promise<NameResult | null> {
     const response = await this.#dependencies.store.call(call, mayFound);
     this.outage = 'problem' in response ? response.problem : null;
+    this.hasMetDirectory ||= !('problem' in response) || response.exists === true;
     return 'problem' in response ? null : response;
   }
 

@@ -3,12 +3,13 @@
  * claim. Until the directory takes over, this host saves theirs and tells its own, but founds nothing.
  */
 
+import { hasMajority } from '../../generated/admission-vocabulary.ts';
 import type { NodeId } from '../../generated/vocabulary.ts';
 import { rethrowIfBroken } from '../base/assert.ts';
 import { NotLeaderError } from '../base/errors.ts';
 import { bytesOfText } from '../calls/store-keys.ts';
 import { decode } from '../calls/stored-values.ts';
-import { type GroupRecord, type GroupRecords, hasMajority, type Versions } from './group-records.ts';
+import type { GroupRecord, GroupRecords, Versions } from './group-records.ts';
 import type { HostTransport } from './host-transport.ts';
 
 export interface RecordExchangeDependencies {

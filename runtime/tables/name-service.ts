@@ -42,9 +42,7 @@ interface Request {
 
 type Response =
   /** With `founders`, the directory has only names, and the caller is to join it. */
-  | (NameResult & { readonly founders?: readonly string[] })
-  /** `exists` is set by a host that has a replica. */
-  | (Outage & { readonly exists?: true });
+  (NameResult & { readonly founders?: readonly string[] }) | Outage;
 
 const NAMES_PER_PAGE = 250;
 

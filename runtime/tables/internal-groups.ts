@@ -43,11 +43,9 @@ export class InternalGroups {
   #readAtMs: number | null = null;
   /** Whether another host has said that the directory is founded. */
   #isFounded = false;
-  /** See `Invitation`. */
-  #isAgreed = false;
   #hasReportedFailure = false;
   /** The initial voters for a new replica of the directory, unless they follow from the host's options. */
-  #founders: readonly string[] | undefined;
+  #founding: Pick<Invitation, 'founders' | 'isAgreed'> | undefined;
 
   /** Only registers handlers, because the host is still being constructed. */
   constructor(host: TableHost) {
@@ -88,7 +86,7 @@ export class InternalGroups {
   #open(name: string): void {
     const host = this.#host;
     if (host.nodeOf(name) !== undefined || (name === DIRECTORY && this.#hasReportedFailure)) return;
-    const opening = name === DIRECTORY ? host.openTables(this.#founders) : host.openSharedGroup();
+    const opening = name === DIRECTORY ? host.openTables(this.#founding?.founders) : host.openSharedGroup();
     const fail = (cause: RaftError) =>
       name === DIRECTORY ? this.failDirectory(cause) : host.stopWith(cause);
     opening.then(
@@ -100,10 +98,10 @@ export class InternalGroups {
   /** Founds the directory with this host's `peers`. */
   #found(): void {
     const peers = Object.keys(this.#host.peers);
-    if (this.#isAgreed) return;
-    this.#isAgreed = !this.#host.hasGroup(DIRECTORY) || areSameHosts(this.#host.sharedVoters, peers);
+    if (this.#founding?.isAgreed) return;
+    const isAgreed = !this.#host.hasGroup(DIRECTORY) || areSameHosts(this.#host.sharedVoters, peers);
     this.#invited.clear();
-    this.#founders = peers;
+    this.#founding = { founders: peers, isAgreed };
     this.#open(DIRECTORY);
     this.invite();
   }
@@ -114,7 +112,7 @@ export class InternalGroups {
     if (host.hasGroup(DIRECTORY) || host.lacksInternalGroups) return;
     const isFounder = founders.includes(host.id);
     if (!isFounder) host.admission?.becomeJoiner();
-    this.#founders = isFounder ? founders : [];
+    this.#founding = { founders: isFounder ? founders : [] };
     this.#open(DIRECTORY);
   }
 
@@ -138,7 +136,7 @@ export class InternalGroups {
       founders: host.sharedVoters,
       hasSharedGroup: host.hasGroup(SHARED_GROUP),
       isFounded: lastLogIndex > 0,
-      isAgreed: this.#isAgreed,
+      isAgreed: this.#founding?.isAgreed === true,
     };
     for (const peer of lastLogIndex > 0 ? membersOf(configuration) : peers) {
       const isInvited = this.#invited.get(peer)?.hasSharedGroup === invitation.hasSharedGroup;

@@ -2,7 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
-import { DIRECTORY, type OpenGroupOptions, type RaftHost } from '../../../runtime/groups/raft-host.ts';
+import type { OpenGroupOptions } from '../../../runtime/groups/group-options.ts';
+import { DIRECTORY, type RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { StorageFailedError } from '../../../runtime/raft/storage/storage-errors.ts';
 import { MemoryMembers, NAMES } from '../node/cluster/memory-members.ts';
 

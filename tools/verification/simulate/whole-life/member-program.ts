@@ -1,7 +1,8 @@
 /** The application in one process of a member. */
 
 import { defined } from '../../../../runtime/base/assert.ts';
-import { type OpenGroupOptions, RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
+import type { OpenGroupOptions } from '../../../../runtime/groups/group-options.ts';
+import { RaftHost, SHARED_GROUP } from '../../../../runtime/groups/raft-host.ts';
 import type { RaftNode } from '../../../../runtime/member/raft-node.ts';
 import type { StateMachine } from '../../../../runtime/raft/state-machine.ts';
 

@@ -1,6 +1,6 @@
 /** Programs open a group under a name that other hosts use. There must never be two groups of one name. */
 
-import type { OpenGroupOptions } from '../../../../runtime/groups/raft-host.ts';
+import type { OpenGroupOptions } from '../../../../runtime/groups/group-options.ts';
 import { handleOf } from './data-check.ts';
 import { type Group, newGroup } from './data-set.ts';
 import { stop, whileCutOff } from './fault-steps.ts';

@@ -142,7 +142,9 @@ function memberProblems(
 ): readonly string[] {
   const waiting =
     'It waits for its data. If it is new, run add-member. After a restore, start the member whose id sorts first.';
-  const withoutQuorum = 'Start a majority of the voters. If they are gone for good, restore a backup.';
+  const withoutQuorum = members.some(({ id, isConnected }) => !isConnected && rejections.has(id))
+    ? 'It rejects other members, which may be serving.'
+    : 'Start a majority of the voters. If they are gone for good, restore a backup.';
   const rejected = (id: string) =>
     rejections.has(id) && `${id} is not connected, and was rejected: ${rejections.get(id)}`;
   const otherwise = members.length === 0 ? waiting : withoutQuorum;

@@ -9,11 +9,15 @@ import { isMajority } from './quorum.ts';
 
 type Hosts = readonly string[];
 
-/** What a host has recorded about its replica: the voters as of the log index `index`, if it has read them. */
-interface Replica {
-  readonly host: string;
+/** The voters as of the log index `index`, which is 0 until they change. None if they are unknown. */
+interface Members {
   readonly voters: Hosts;
   readonly index: number;
+}
+
+/** What each host has recorded about its replica, and the latest members among those records. */
+interface Group extends Members {
+  readonly records: readonly (Members & { readonly host: string })[];
 }
 
 /** True if `hosts` could elect a leader of these voters. @paper §5.2 */
@@ -36,20 +40,18 @@ export function stageOfClaim(founders: Hosts, host: string, claimants: Hosts): '
 }
 
 /** False if the group cannot have had a leader, because too few founders have opened it. @paper §5.2 */
-export function mayHaveBegun(group: {
-  readonly voters: Hosts;
-  readonly records: readonly Replica[];
-}): boolean {
+export function mayHaveBegun(group: Group): boolean {
   const isNew = group.records.every(({ index, voters }) => index === 0 && voters.length > 0);
   const openers = group.records.map(({ host }) => host);
   return !isNew || hasMajority(group.voters, openers);
 }
 
 /**
- * The hosts that keep a deleted group's name, although no record shows a replica. Voters may have joined
- * while the directory was away, so the name stays theirs for as long as they could elect a leader. @paper §5.2
+ * The voters that keep the group's name, although no record shows a replica. A host can join while the
+ * directory is away, and the others may then leave. So all count once the members have changed. Before that,
+ * they count while a deletion leaves them enough to elect a leader. @paper §5.2, §6
  */
-export function unrecordedHolders(voters: Hosts, deleters: Hosts, removed: Hosts): Hosts {
-  const mayGoOn = deleters.length > 0 && hasMajorityWithout(voters, [...deleters, ...removed]);
-  return mayGoOn ? voters.filter((host) => !deleters.includes(host)) : [];
+export function unrecordedHolders(group: Members, deleters: Hosts, removed: Hosts): Hosts {
+  const mayGoOn = deleters.length > 0 && hasMajorityWithout(group.voters, [...deleters, ...removed]);
+  return group.index > 0 || mayGoOn ? group.voters.filter((voter) => !deleters.includes(voter)) : [];
 }

@@ -15,7 +15,7 @@ const inFile: ReplicaRecord = {
   index: 0,
   histories: [],
 };
-const later = { voters: ['a', 'b'], index: 7, histories: ['of a backup'] };
+const later = { learners: ['b'], index: 7, histories: ['of a backup'] };
 
 function recordsAfterCrash(): GroupRecords {
   const records = new GroupRecords('a');

@@ -18,20 +18,27 @@ test.each([
   const records = ['a', ...earlier].map(newReplica);
 
   expect(stageOfClaim(voters, 'a', [...earlier])).toBe(stage);
-  expect(mayHaveBegun({ voters, records })).toBe(hasBegun);
+  expect(mayHaveBegun({ voters, index: 0, records })).toBe(hasBegun);
 });
 
 test('one record shows that a group may have begun, if its members have changed or are unknown (§5.2)', () => {
   for (const change of [{ index: 1 }, { voters: [] }]) {
     const records = [newReplica('a'), { ...newReplica('b'), ...change }];
 
-    expect(mayHaveBegun({ voters, records })).toBe(true);
+    expect(mayHaveBegun({ voters, index: 0, records })).toBe(true);
   }
 });
 
 test('the name of a deleted group stays taken while its other voters could elect a leader (§5.2)', () => {
-  expect(unrecordedHolders(voters, ['a'], [])).toEqual(['b', 'c', 'd']);
-  expect(unrecordedHolders(voters, ['a', 'b'], [])).toEqual([]);
-  expect(unrecordedHolders(voters, ['a'], ['b'])).toEqual([]);
-  expect(unrecordedHolders(voters, [], [])).toEqual([]);
+  expect(unrecordedHolders({ voters, index: 0 }, ['a'], [])).toEqual(['b', 'c', 'd']);
+  expect(unrecordedHolders({ voters, index: 0 }, ['a', 'b'], [])).toEqual([]);
+  expect(unrecordedHolders({ voters, index: 0 }, ['a'], ['b'])).toEqual([]);
+  expect(unrecordedHolders({ voters, index: 0 }, [], [])).toEqual([]);
+});
+
+test('after a change of the members, each voter that has not deleted the group keeps its name (§6)', () => {
+  const group = { voters, index: 1 };
+
+  expect(unrecordedHolders(group, [], [])).toEqual(voters);
+  expect(unrecordedHolders(group, ['a', 'b', 'c'], [])).toEqual(['d']);
 });

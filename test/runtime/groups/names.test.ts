@@ -1,10 +1,12 @@
 /** The directory decides about names, whatever `peers` the hosts have. */
 
 import { expect, it } from 'vitest';
+import { defined } from '../../../runtime/base/assert.ts';
 import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
 import type { OpenGroupOptions } from '../../../runtime/groups/group-options.ts';
 import { DIRECTORY, type RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { StorageFailedError } from '../../../runtime/raft/storage/storage-errors.ts';
+import { retireHost } from '../../../runtime/tables/host-operations.ts';
 import { MemoryMembers, NAMES } from '../node/cluster/memory-members.ts';
 
 /** Longer than a request's timeout, and than the time in which a host joins. */
@@ -117,6 +119,45 @@ it('a host that has joined a cluster with maps creates groups, and takes no part
 
   expect(n4.storedGroups).toEqual(['orders']);
   await expect(settled(write(n1, 'orders'))).rejects.toThrow('it exists on n4');
+});
+
+it.each([
+  ['keeps', false],
+  ['deletes', true],
+])(
+  'a group that has moved while the directory was away keeps its name if its old host %s it',
+  async (_, deletes) => {
+    const { members, settled, write, founders } = hostsInMemory();
+    const [n1] = await founders();
+    await settled(openMap(n1, 'prices').set('pear', 3));
+    const n4 = await members.host('n4', ['n1', 'n4'], true);
+    const old = await settled(n1.openGroup('orders', { members: ['n1'] }));
+    for (const id of ['n2', 'n3']) await members.stop(id);
+    await settled(old.reconfigure([{ kind: 'addFutureVoter', id: 'n4', address: defined(n4.peers.n4) }]));
+    const moved = await settled(n4.openGroup('orders', { joinExisting: true }));
+    // A follower is not told of its removal, so its record is then outdated.
+    if (deletes) await settled(old.transferLeadership('n4'));
+    await settled((deletes ? moved : old).reconfigure([{ kind: 'remove', id: 'n1' }]));
+    if (deletes) await settled(n1.removeGroup('orders'));
+
+    await members.stop('n4');
+    const n2 = await settled(members.host('n2'));
+
+    await expect(settled(write(n2, 'orders'))).rejects.toThrow('it exists on n4');
+  },
+);
+
+it('a host that has retired another stays ready without the directory', async () => {
+  const { members, settled, write, founders } = hostsInMemory();
+  const [n1] = await founders();
+  await settled(write(n1, 'first'));
+  await settled(members.host('n4', ['n1', 'n4'], true));
+  await settled(retireHost(n1, 'n4'));
+
+  for (const id of ['n2', 'n3']) await members.stop(id);
+  await members.clock.skip(SETTLE_MS);
+
+  expect(n1.healthProblems).toEqual({});
 });
 
 it('an empty shared group that is starting does not count as used, or a backup would miss it', async () => {

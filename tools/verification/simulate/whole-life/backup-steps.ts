@@ -11,7 +11,7 @@ import { type Group, membersOf } from './data-set.ts';
 import { stop } from './fault-steps.ts';
 import { foundGroup, removeGroup } from './group-steps.ts';
 import type { MemberMachine } from './member-machine.ts';
-import type { Cluster, Step } from './operated-cluster.ts';
+import { type Cluster, type Step, without } from './operated-cluster.ts';
 import { textOf } from './operator.ts';
 
 const NIGHTLY = join(BACKUP_FOLDER, 'nightly');
@@ -94,7 +94,12 @@ async function runJob(cluster: Cluster): Promise<void> {
   if (complete !== undefined) {
     const { missing } = await backUpTo(cluster, complete, NIGHTLY, false);
     cluster.lastBackup = [NIGHTLY];
-    const isDue = (line: string) => cluster.hasQuorum || !line.startsWith('any group');
+    // A backup names such a table until the operator restores or drops it.
+    const unfinished = without(cluster.unfinishedTables, ...cluster.tables.map(({ name }) => name));
+    const isDue = (line: string) =>
+      line.startsWith('any group')
+        ? cluster.hasQuorum
+        : !unfinished.some((name) => line === `the table "${name}", which was being restored`);
     if (missing.some(isDue)) throw new Error(`It lacks ${missing.join(', ')}.`);
     return;
   }

@@ -47,6 +47,14 @@ export class GroupClock implements Clock {
     this.#clock.defer(task);
   }
 
+  /** Like `defer`, for the rest of a timer's work. If the group is quiesced meanwhile, the task waits. */
+  deferAsTimer(task: () => void): void {
+    this.#clock.defer(() => {
+      if (this.isQuiesced) new PausableTimer(this.#timers, this.timerMs(), task);
+      else task();
+    });
+  }
+
   quiesce(): void {
     if (this.isQuiesced) return;
     this.#quiescedSinceMs = this.nowMs();

@@ -4,12 +4,15 @@ import type { Clock, RunningTimer } from '../clock/clock.ts';
 
 const NOT_RUNNING = Number.POSITIVE_INFINITY;
 
+/** The clock of a group on a host stops its timers while the group is quiesced. See `GroupClock`. */
+type PausableClock = Clock & { timerMs?(): number; deferAsTimer?(task: () => void): void };
+
 /**
  * One timer of a chart. Restarting it only moves the deadline. The underlying clock timer keeps running, and
  * is re-armed if it fires before the deadline.
  */
 class ChartTimer {
-  readonly #clock: Clock & { timerMs?(): number };
+  readonly #clock: PausableClock;
   readonly #expire: () => void;
   readonly #stretch: () => number;
   #startMs = 0;
@@ -59,7 +62,10 @@ class ChartTimer {
     this.#alarm = this.#clock.startTimer(delayMs, () => {
       // After a process pause, handle the queued heartbeats first. They may restart this timer, which avoids
       // a needless election.
-      this.#clock.defer(() => this.#ring());
+      const ring = () => this.#ring();
+      // In a group that is quiesced in between, it would wake a follower without its leader.
+      if (this.#clock.deferAsTimer === undefined) this.#clock.defer(ring);
+      else this.#clock.deferAsTimer(ring);
     });
   }
 

@@ -1,6 +1,6 @@
 /** The timers of a server on a machine that is short of CPU time. */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { TimerName } from '../../../generated/server/role.ts';
 import { GroupClock } from '../../../runtime/groups/group-clock.ts';
 import { HostClock } from '../../../runtime/groups/host-clock.ts';
@@ -36,6 +36,34 @@ test.each([
 
 test('the timers of a group stretch like those of a node', () => {
   expect(expiryMs('electionTimeout', 80, (clock) => new GroupClock(new HostClock(clock)))).toBe(1200);
+});
+
+test('an alarm that is due just as its group is quiesced does not wake the group, and is not lost', () => {
+  const clock = new VirtualClock();
+  const group = new GroupClock(clock);
+  const expired: unknown[] = [];
+  const lengths = { electionTimeoutMs: 400, heartbeatIntervalMs: 50 };
+  const timers = new ChartTimers(
+    group,
+    () => 0.5,
+    lengths,
+    (event) => expired.push(event),
+  );
+  timers.start('electionTimeout');
+  clock.advance(500);
+  timers.start('electionTimeout');
+  const { defer } = VirtualClock.prototype;
+  vi.spyOn(clock, 'defer').mockImplementationOnce((task) => {
+    group.quiesce();
+    defer.call(clock, task);
+  });
+
+  clock.advance(5000);
+
+  expect([group.isQuiesced, expired]).toEqual([true, []]);
+  group.wake();
+  clock.advance(500);
+  expect(expired).toHaveLength(1);
 });
 
 test('a late timer is remembered although the next ones are on time, and forgotten within seconds', () => {

@@ -1,6 +1,7 @@
 /** Keeps a host's records and the directory's keys in step. Every write is a compare-and-set. */
 
 import { coalesced } from '../base/coalesced.ts';
+import type { Clock } from '../raft/clock/clock.ts';
 import { type GroupRecords, type ReplicaRecord, withRecord } from './group-records.ts';
 import {
   type NameCall,
@@ -21,6 +22,7 @@ export interface Proposal {
 
 export interface NameSyncDependencies {
   readonly id: string;
+  readonly clock: Clock;
   readonly records: GroupRecords;
   readonly store: NameStore;
   /** Why this host may neither found the directory nor store names yet; null if it may. */
@@ -179,6 +181,8 @@ export class NameSync {
       revision = Math.min(revision, page.revision);
       after = page.entries.at(-1)?.name ?? '';
       isDone = page.isDone;
+      // A local replica responds at once, so all pages would be handled in one turn.
+      if (!isDone) await new Promise<void>((next) => this.#dependencies.clock.defer(next));
     }
     this.#listedRevision = Math.max(revision, this.#listedRevision ?? 0);
     return true;

@@ -44,7 +44,7 @@ type Response =
   /** With `founders`, the directory has only names, and the caller is to join it. */
   (NameResult & { readonly founders?: readonly string[] }) | Outage;
 
-const NAMES_PER_PAGE = 250;
+const NAMES_PER_PAGE = 100;
 
 const toJson = (value: unknown) => bytesOfText(JSON.stringify(value));
 

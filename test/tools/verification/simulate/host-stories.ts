@@ -284,14 +284,15 @@ export const stories: readonly Story[] = [
     bug: 'group-directory-not-synced',
     planOf: (seed) => {
       const plan = story(seed, {
-        ...table(3000, { mostOperatorTicks: 1e6 }),
+        ...table(1000, { mostOperatorTicks: 1e6 }),
         logLimits: defaultLimits.logLimits,
         // The log stays, or the replica would count as damaged, and be replaced.
         groupLimits: {
           ...defaultLimits.groupLimits,
           compactionLimits: { ...defaultCompactionLimits, maxEntries: 20 },
         },
-        schedule: [{ ...fault('powerLoss', 2900, 50), aimsAtHandover: false }],
+        // After a second, the host creates groups.log, which syncs the same directory.
+        schedule: [{ ...fault('powerLoss', 950, 50), aimsAtHandover: false }],
       });
       return { ...plan, faultRates: { ...plan.faultRates, lostWrites: 'all' } };
     },

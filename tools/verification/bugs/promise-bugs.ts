@@ -44,7 +44,7 @@ export const promiseBugs: readonly KnownBug[] = [
     id: 'expired-job-succeeds',
     name: 'a job that ends because its lease has expired counts as done',
     why: 'No server runs it again.',
-    simulation: { mode: 'tables', check: 'job', firstSeed: 2 },
+    simulation: { mode: 'tables', check: 'job', firstSeed: 6 },
     path: 'runtime/raft/leadership/job-run.ts',
     from: 'if (this.#hasExpired) this.check();',
     to: '',

@@ -53,7 +53,7 @@ export const slowBugs: readonly KnownBug[] = [
     id: 'timeouts-resend-writes',
     name: 'a command times out while the log advances, and its copy is appended too',
     why: 'The copies fill the link, so that all other commands time out as well.',
-    simulation: { mode: 'slow', check: 'resent', firstSeed: 20 },
+    simulation: { mode: 'slow', check: 'resent', firstSeed: 30 },
     changes: [
       { path: REQUESTS, from: 'if (!waits) return', to: 'if (true) return' },
       { path: REQUESTS, from: 'if (callId === undefined) return true;', to: 'return true;' },

@@ -131,6 +131,10 @@ export class InternalGroups {
     const directory = host.nodeOf(DIRECTORY);
     if (directory?.isRunning !== true) return;
     const { configuration, lastLogIndex } = directory.status();
+    // An empty joiner asks its peers to found the directory with their own lists. One that joins for the
+    // names of groups knows that it exists, and they would begin a second one.
+    const joinsForNames = this.#founding !== undefined || host.usedGroups.size === 0;
+    if (lastLogIndex === 0 && host.sharedVoters.length === 0 && joinsForNames) return;
     const peers = Object.keys(host.peers) as NodeId[];
     const invitation: Invitation = {
       founders: host.sharedVoters,

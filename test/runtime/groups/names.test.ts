@@ -1,8 +1,9 @@
 /** The directory decides about names, whatever `peers` the hosts have. */
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { defined } from '../../../runtime/base/assert.ts';
 import { openMap } from '../../../runtime/calls/maps/shared-map.ts';
+import { decode } from '../../../runtime/calls/stored-values.ts';
 import type { OpenGroupOptions } from '../../../runtime/groups/group-options.ts';
 import { DIRECTORY, type RaftHost } from '../../../runtime/groups/raft-host.ts';
 import { StorageFailedError } from '../../../runtime/raft/storage/storage-errors.ts';
@@ -78,6 +79,22 @@ it('hosts that list a sole founder use its directory, and found none of their ow
 
   expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
   expect(hosts.map((host) => host.sharedVoters)).toEqual([['n1'], [], []]);
+});
+
+it('a host that is joining the directory asks no other host to found one', async () => {
+  const { members, settled, write } = hostsInMemory();
+  const [n1, n2] = await settled(
+    Promise.all([members.host('n1', ['n1']), members.host('n2'), members.host('n3')]),
+  );
+  const calls = vi.spyOn(n2.links.calls, 'call');
+
+  await settled(write(n1, 'orders'));
+
+  const invitations = calls.mock.calls.filter(([, kind]) => kind === 'invite');
+  expect(n2.hasGroup(DIRECTORY)).toBe(true);
+  expect(invitations.map(([, , request]) => decode(request))).not.toContainEqual(
+    expect.objectContaining({ isFounded: false }),
+  );
 });
 
 it('lists that name no founders keep a group waiting, with the step that ends it', async () => {

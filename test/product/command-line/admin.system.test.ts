@@ -75,7 +75,7 @@ describe('on nodes', () => {
 
     const { code, text } = await admin('status');
 
-    expect(text).toMatch(/it runs raftchart 0\.0\.9\. .*upgrade all members/);
+    expect(text).toMatch(/it runs raftchart 0\.0\.9\. .*stop all members/);
     expect(code).toBe(1);
   });
 
